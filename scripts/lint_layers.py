@@ -22,7 +22,7 @@ MAY = {
     "segment": {"base", "record", "columns", "env/fs.h", "env/clock.h", "env/guarded.h"},
     "ingest": {"base", "record", "segment", "env/fs.h", "env/clock.h"},
     "store": {"base", "record", "columns", "segment", "query", "erasure", "env/fs.h", "env/clock.h", "env/guarded.h"},
-    "session": {"base", "record", "segment"},
+    "session": {"base", "record", "segment", "loss/entry.h"},
     "forward": {"base", "record", "segment", "env/fs.h", "env/clock.h"},
     "input": {"base", "record", "env", "loss", "query", "grep", "http", "intake/event_time.h", "intake/logfmt.h",
               "intake/sender_clock.h", "intake/time_of_day.h", "intake/unpack.h"},

@@ -93,7 +93,7 @@ int import_from(const import_words& words, input::go_data_options what, const fl
   command_caller self(world.env(), who);
   if (const auto code = self.begin(f, config.targets)) return *code;
   const std::size_t segments = what.files.size();
-  auto data = input::make_go_data_input(world.env(), std::move(what));
+  auto data = input::make_go_data_input(node::with_loss_log(world.env(), config), std::move(what));
   const input::go_data_input& read = *data;
   std::vector<std::unique_ptr<input::input>> inputs;
   inputs.push_back(std::move(data));

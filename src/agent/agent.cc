@@ -9,6 +9,8 @@
 #include "oklog/base/version.h"
 #include "oklog/env/caller.h"
 #include "oklog/env/repeat.h"
+#include "oklog/forward/split_block.h"
+#include "oklog/loss/kinds.h"
 
 namespace oklog::node {
 
@@ -98,9 +100,10 @@ env::awaitable<result<>> agent::start() {
     }
     if (!opened) co_return with_context("-spool " + config_.spool, opened.error());
     spool_ = std::move(*opened);
+    if (config_.losses) co_await env_.losses->open(config_.spool);
   }
   co_await load_home();
-  log_spool_damage();
+  report_spool_damage();
   out_ = std::make_unique<outgoing>(*spool_, env_.clock.boot());
   agent_sink::settings how = sink_settings(config_);
   how.answered = [this] {
@@ -131,6 +134,7 @@ env::awaitable<result<>> agent::start() {
   const std::string id = fleet_ ? fleet_->id() : config_.fleet.id;
   reporter_ = std::make_unique<holdings_reporter>(*parts_, id.empty() ? host : id, host,
                                                   [this] { return read_until_ms(); });
+  if (config_.losses) losses_.emplace(*parts_, config_.topic);
   if (config_.host_name) {
     tasks_.spawn(
         env::every(env_.loop, look_for_changes_each, [this] { return follow_host_name(); }));
@@ -180,31 +184,61 @@ env::awaitable<void> agent::load_home() {
   home_changed_ = true;
 }
 
-void agent::log_spool_damage() const {
-  constexpr std::size_t files_named_max = 10;
+void agent::report_spool_damage() const {
+  const auto report = [this](std::uint64_t lines, const std::string& reason) {
+    loss::report(env_, "spool_damaged",
+                 {.subject = config_.spool, .lines = lines, .values = {{"reason", reason}}});
+  };
   const spool_damage& d = spool_->damage();
   if (d.blocks + d.bytes > 0) {
-    env_.log.error(
-        "the spool is damaged: its unreadable lines are lost, and the rest will be sent. Inputs "
-        "continue from their last readable positions, so some lines may be stored twice",
-        {{"spool", config_.spool}, {"lines", d.records}, {"blocks", d.blocks}, {"bytes", d.bytes}});
+    report(d.records,
+           "the spool is damaged. Inputs continue from their last readable positions, so other "
+           "lines may be stored twice");
   } else if (d.empty_file && spool_->positions().empty()) {
-    env_.log.warn(
-        "a spool file is damaged or empty, and all saved read positions are lost. Inputs will "
-        "begin as they did on their first start, so lines may be stored twice or skipped",
-        {{"spool", config_.spool}, {"bytes", d.torn}});
+    report(0,
+           "a file is damaged or empty, and all saved read positions are lost. Inputs begin as "
+           "they did on their first start, so lines may be stored twice or skipped");
   } else if (d.torn > 0) {
-    env_.log.warn(
-        "the end of the spool was discarded because it is incomplete or damaged. Files and queues "
-        "will be read again from their last saved position, but lines from other inputs in that "
-        "part of the spool are lost",
-        {{"spool", config_.spool}, {"bytes", d.torn}});
+    report(0,
+           "the last write was incomplete or damaged. Files and queues are read again from their "
+           "last saved position, but lines from other inputs in that write are lost");
   }
-  for (std::size_t i = 0; i < std::min(d.refused_files.size(), files_named_max); ++i) {
-    env_.log.error(
-        "a file of refused lines is damaged, so those lines are lost. You can delete the file",
-        {{"file", d.refused_files[i]}, {"damaged_files", d.refused_files.size()}});
+  for (const std::string& file : d.refused_files) {
+    report(0, "a file of refused lines is damaged. You can delete " + file);
   }
+}
+
+// A node reports the inputs of its built-in agent itself. It also reports a fleet agent's input if
+// none of its sources can be read.
+std::vector<loss::event> agent::failing_inputs(const std::vector<input::source_status>& all) const {
+  std::set<std::string_view> working;
+  for (const input::source_status& s : all) {
+    if (s.error.empty() && s.note.empty()) working.insert(s.input);
+  }
+  std::vector<loss::event> failing;
+  for (const input::source_status& s : all) {
+    const bool fleet_reports_it = fleet_ && !fleet_->is_silent() && !working.contains(s.input);
+    if (s.error.empty() || !config_.losses || fleet_reports_it) continue;
+    if (failing.size() == loss::entries_max) break;
+    failing.push_back({.subject = s.name, .values = {{"reason", s.error}}});
+  }
+  return failing;
+}
+
+// Returns the delay until the next check, which is longer if there are very many sources.
+env::awaitable<duration> agent::report_stalls() {
+  constexpr std::size_t sources_per_delay = 20'000;
+  const std::vector<input::source_status> all = sources();
+  failing_.assign(failing_inputs(all));
+  loss::event aside;
+  for (const auto& [number, b] : spool_->blocks()) {
+    const std::string* const topic = b.aside ? only_topic_of(b) : nullptr;
+    const bool is_forbidden = topic != nullptr && sink_->topics().forbidden.contains(*topic);
+    if (b.aside && !is_forbidden) aside.lines += b.records;  // sources() lists forbidden topics.
+  }
+  if (aside.lines == 0) set_aside_.end();
+  if (aside.lines > 0) set_aside_.begin(std::move(aside));
+  co_return (1 + static_cast<int>(all.size() / sources_per_delay)) * rate_each;
 }
 
 void agent::begin_lanes() {
@@ -445,6 +479,7 @@ env::awaitable<int> agent::run(input_list inputs) {
   inputs_ = std::move(inputs);
   for (const auto& source : inputs_) feeding_.spawn(run_input(source.get()));
   tasks_.spawn(measure_rates());
+  tasks_.spawn(env::repeat(env_.loop, [this] { return report_stalls(); }));
   if (stopping_) stop_inputs();
   if (given_up_) feeding_.stop();
   co_await feeding_.join();
@@ -454,8 +489,11 @@ env::awaitable<int> agent::run(input_list inputs) {
     const auto stopped = co_await env::is_cancelled();
     if (stopped) break;
   }
-  if (!output_lane_ && all_acknowledged() && all_read()) co_await reporter_->leave();
-  co_return report();
+  const int code = report();
+  const bool is_done = all_acknowledged() && all_read();
+  if (losses_) losses_->leave();
+  if (!output_lane_ && (is_done || lane_->current())) co_await reporter_->leave(is_done);
+  co_return code;
 }
 
 std::uint64_t agent::read_until_ms() const {
@@ -501,7 +539,11 @@ int agent::report() {
     return input_failed_ || wrong_targets ? 1 : 0;
   }
   if (waiting > 0) {
-    env_.log.error("stopped before all lines were acknowledged, so the remaining lines may be lost",
+    loss::report(env_, "lines_undelivered",
+                 {.lines = spool_->on_disk() ? unwritten : waiting,
+                  .from = env_.clock.now() - waited(),
+                  .values = {{"reason", "it stopped before they were saved or acknowledged"}}});
+    env_.log.error("stopped before all lines were acknowledged",
                    {{"acknowledged", acknowledged}, {"not_acknowledged", waiting}});
     return 1;
   }
@@ -559,6 +601,7 @@ env::awaitable<void> agent::end() {
     co_await group->join();
   }
   if (fleet_) co_await fleet_->end();
+  co_await env_.losses->flush();
   if (!spool_ || !spool_->has_notes()) co_return;
   const auto job = spool_->begin_write({});
   const auto run = [&] { job->run(); };
@@ -882,6 +925,14 @@ std::string agent::status_json() const {
     if (!s.error.empty()) one["error"] = s.error;
     if (!s.note.empty()) one["note"] = s.note;
     out["inputs"].push_back(std::move(one));
+  }
+  out["losses"] = ordered_json::array();
+  for (const loss::entry& e : env_.losses->entries()) {
+    // A built-in agent shares its log with the node and with other agents.
+    if (!e.agent.empty() || loss::find_kind(e.code)->origin != loss::origin::agent) continue;
+    ordered_json& one = out["losses"].emplace_back(loss::to_json(e));
+    one["text"] = loss::sentence_of(e);
+    one["remedy"] = loss::remedy_of(e);
   }
   return json_text(out, 2) + "\n";
 }

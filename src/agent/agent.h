@@ -13,6 +13,7 @@
 #include "agent/fleet_link.h"
 #include "agent/forward.h"
 #include "agent/holdings_reporter.h"
+#include "agent/loss_reporter.h"
 #include "agent/output_lane.h"
 #include "agent/session_lane.h"
 #include "oklog/base/seldom.h"
@@ -111,7 +112,9 @@ class agent {
   std::vector<ingester_target> others() const;
   std::vector<ingester_target> everybody() const;
   env::awaitable<void> load_home();
-  void log_spool_damage() const;
+  void report_spool_damage() const;
+  env::awaitable<duration> report_stalls();
+  std::vector<loss::event> failing_inputs(const std::vector<input::source_status>& all) const;
   result<> begin_output();
   void begin_lanes();
   void renew_sessions();
@@ -158,7 +161,10 @@ class agent {
   std::unique_ptr<balancer> balancer_;
   std::unique_ptr<block_retrier> retrier_;
   std::unique_ptr<holdings_reporter> reporter_;
+  std::optional<loss_reporter> losses_;  // Unset in a node's built-in agent.
   std::unique_ptr<fleet_link> fleet_;  // Null if the agent is not in a fleet.
+  loss::stall failing_{env_, "input_failing"};
+  loss::stall set_aside_{env_, "lines_set_aside"};
   std::map<ulid, ingester_target> learned_;
   input_list inputs_;
   std::map<std::string, rate> rates_;  // Keyed by source name.

@@ -194,12 +194,6 @@ bool agent_sink::make_room_aside(const spooled_block& block) {
     const auto known = topics_.forbidden.find(b.streams.front()->topic);
     return known == topics_.forbidden.end() || known->second != b.number;
   };
-  if (refused_warnings_.note(env_.clock.boot()) > 0) {
-    env_.log.warn(
-        "the refused lines have reached the size limit (-spool.size), so some are being dropped "
-        "(-on-full)",
-        {{"bytes", spool_.aside_bytes()}});
-  }
   while (how_.on_full == full_policy::drop_oldest && !fits()) {
     const auto oldest = std::ranges::find_if(spool_.blocks(), is_spare);
     if (oldest == spool_.blocks().end()) break;
@@ -349,11 +343,33 @@ bool agent_sink::make_room() {
 // Drops the block and returns its number of records.
 std::uint64_t agent_sink::drop(std::uint64_t number) {
   const std::uint64_t records = spool_.find(number)->records;
+  loss::report(env_, "spool_full", lines_of(*spool_.find(number)));
   dropped_ += records;
   metrics_.dropped.add(static_cast<double>(records));
   spool_.done(number);
   out_.settled(number);
   return records;
+}
+
+void agent_sink::discard_damaged(const spooled_block& block, std::string reason) {
+  loss::event lost = lines_of(block);
+  lost.subject = spool_.directory();
+  lost.values["reason"] = std::move(reason);
+  loss::report(env_, "spool_damaged", std::move(lost));
+  has_unsaved_damage_ = true;
+  metrics_.dropped.add(block.records);
+  spool_.done(block.number);
+  out_.settled(block.number);
+  sendable_.notify();
+  notify();
+}
+
+// The loss log uses this machine's clock, but blocks use the ingesters' clock.
+loss::event agent_sink::lines_of(const spooled_block& block) const {
+  const std::string* const topic = only_topic_of(block);
+  return {.lines = block.records,
+          .topic = topic != nullptr ? *topic : "",
+          .from = from_unix_ms(static_cast<std::int64_t>(block.oldest_ms) - clock_offset_ms())};
 }
 
 env::awaitable<result<input::mark>> agent_sink::add(input::stream_number to,
@@ -382,6 +398,7 @@ env::awaitable<result<input::mark>> agent_sink::add(input::stream_number to,
   while (!pieces.empty() && !has_room(m.old)) {
     const bool full = spool_.bytes() >= how_.spool_bytes;
     if (full && may_drop && how_.on_full == full_policy::drop_newest) {
+      loss::report(env_, "spool_full", {.lines = m.records, .topic = batcher_.topic_of(to)});
       dropped_ += m.records;
       unreported_drops_ += m.records;
       metrics_.dropped.add(static_cast<double>(m.records));
@@ -431,9 +448,6 @@ void agent_sink::put(input::stream_number to, std::span<const input::piece> piec
       batcher_.add_record(p.text, p.ms, p.continuation, p.number);
     }
   }
-  const std::uint64_t redated = batcher_.redated() - redated_;
-  redated_ += redated;
-  if (redated > 0) metrics_.redated.add(static_cast<double>(redated));
 }
 
 // Splits the input to fit into blocks. This never suspends, so all parts go into one spool write.
@@ -544,6 +558,13 @@ env::awaitable<void> agent_sink::write(gathered what) {
   for (const open_block& b : what.blocks) replaced.push_back(b.replaces);
   const std::unique_ptr<spool_write> job = spool_.begin_write(std::move(what));
   room_.notify();  // The batcher is empty again.
+  const std::uint64_t redated = batcher_.redated() - redated_;
+  redated_ += redated;
+  metrics_.redated.add(static_cast<double>(redated));
+  if (redated > 0) loss::report(env_, "agent_redated", {.lines = redated});
+  // Save new losses before the positions that skip their lines, or a crash would hide them.
+  auto saving = std::exchange(has_unsaved_damage_, false) ? &loss::log::flush : &loss::log::tick;
+  co_await (env_.losses->*saving)();
   while (true) {
     const auto run = [&] { job->run(); };
     co_await env::offload(env_.loop, run);
@@ -551,12 +572,14 @@ env::awaitable<void> agent_sink::write(gathered what) {
     if (numbers) {
       if (!disk_error_.empty()) env_.log.info("the spool is writable again");
       disk_error_.clear();
+      unwritable_.end();
       written_ = records;
       take_written(*numbers, replaced, mark);
       break;
     }
     if (disk_error_ != numbers.error().what) {
       disk_error_ = numbers.error().what;
+      unwritable_.begin({.values = {{"reason", disk_error_}}});
       env_.log.error("cannot write to the spool, so inputs are paused until it is writable again",
                      {{"err", disk_error_}});
     }
@@ -636,6 +659,12 @@ env::awaitable<void> agent_sink::redate_block(std::uint64_t number, std::uint64_
   fresh->old = block.old;
   fresh->again = fresh->again && block.again;
   metrics_.redated.add(block.records);
+  loss::event changed{.topic = lines_of(block).topic};
+  fresh->records.for_each([&](const record_view& r) {
+    const auto has_it = [&r](const sent_stream_ptr& s) { return s->id == r.id.stream(); };
+    changed.lines += std::ranges::none_of(block.streams, has_it) ? 1 : 0;
+  });
+  if (block.redated == 0 && changed.lines > 0) loss::report(env_, "agent_redated", changed);
   replacements_.push_back(std::move(*fresh));
   work_.notify();
 }

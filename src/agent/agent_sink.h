@@ -20,6 +20,7 @@
 #include "oklog/env/event.h"
 #include "oklog/forward/outgoing.h"
 #include "oklog/input/input.h"
+#include "oklog/loss/report.h"
 
 namespace oklog::node {
 
@@ -89,6 +90,8 @@ class agent_sink final : public input::sink {
                                     std::uint64_t since_ms);
   // Replaces a block with one block per topic. Errors: corruption, io.
   env::awaitable<result<>> split_block(spooled_block block);
+  // Removes a block that cannot be read, and reports its lines as lost.
+  void discard_damaged(const spooled_block& block, std::string reason);
   // Returns the best estimate of the current time on the ingesters' clock.
   std::uint64_t now_ms() const;
   // Converts a time from this machine's clock to the ingesters' clock.
@@ -125,6 +128,7 @@ class agent_sink final : public input::sink {
   bool has_room(bool old) const;
   bool make_room();
   std::uint64_t drop(std::uint64_t number);
+  loss::event lines_of(const spooled_block& block) const;
   bool has_refused_lines(input::stream_number to, std::span<const input::piece> pieces) const;
   bool waits_for_refused(input::stream_number to, std::span<const input::piece> pieces) const;
   env::awaitable<result<>> until_room_aside(input::stream_number to,
@@ -173,7 +177,9 @@ class agent_sink final : public input::sink {
   bool finishing_ = false;
   bool writing_ = false;
   bool met_ingester_ = false;
+  bool has_unsaved_damage_ = false;
   std::string disk_error_;
+  loss::stall unwritable_{env_, "spool_unwritable"};
   agent_topics topics_;
   // New streams whose topic comes from labels and has not yet passed the limit on such topics.
   std::map<input::stream_number, std::string> not_admitted_;

@@ -231,14 +231,9 @@ void block_retrier::forget_unreadable(const spooled_block& block, const error& w
                          {{"err", why.what}});
     return;
   }
-  parts_.env.log.error(
-      "a block of refused lines is damaged or was deleted, so those lines are lost",
-      {{"lines", block.records}, {"err", why.what}});
-  parts_.metrics.dropped.add(block.records);
   if (block.aside) parts_.metrics.aside.add(-1);
-  parts_.store.done(block.number);
-  parts_.out.settled(block.number);
-  parts_.sink.notify();
+  parts_.sink.discard_damaged(
+      block, "a block of refused lines is damaged or was deleted (" + why.what + ")");
   // This block may have been the probe that tests whether its topic is accepted again.
   if (const std::string* const topic = only_topic_of(block)) allow(*topic);
 }

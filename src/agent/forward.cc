@@ -8,6 +8,7 @@
 
 #include "agent/agent.h"
 #include "agent/forward.h"
+#include "agent/loss_reporter.h"
 #include "agent/plain_lines.h"
 #include "node/access/tls_ports.h"
 #include "node/cluster/addresses.h"
@@ -67,16 +68,21 @@ constexpr duration ask_who_was_silent[] = {std::chrono::seconds(10), std::chrono
 
 }  // namespace
 
+env::environment with_loss_log(const env::environment& env, forward_config& config) {
+  if (!config.losses) config.losses = std::make_shared<agent_losses>(env);
+  return config.losses->log.environment(env);
+}
+
 class forwarder::impl {
  public:
   impl(env::environment env, forward_config config, std::unique_ptr<env::stream> pipe,
        std::vector<std::unique_ptr<input::input>> inputs)
-      : env_(env),
+      : env_(with_loss_log(env, config)),
         config_(std::move(config)),
         pipe_(std::move(pipe)),
         inputs_(std::move(inputs)),
         metrics_(registry_),
-        agent_(std::make_unique<agent>(env, config_, metrics_)),
+        agent_(std::make_unique<agent>(env_, config_, metrics_)),
         tasks_(env.loop),
         reading_(env.loop) {}
 
@@ -100,7 +106,7 @@ class forwarder::impl {
   forward_config config_;
   std::unique_ptr<env::stream> pipe_;  // standard input
   std::vector<std::unique_ptr<input::input>> inputs_;
-  metrics_registry registry_;
+  metrics_registry& registry_ = config_.losses->registry;
   forward_metrics metrics_;
   http::server_metrics http_metrics_{registry_};
   http::server_limits limits_;

@@ -27,6 +27,8 @@ class agent_inputs;
 
 namespace oklog::node {
 
+struct agent_losses;
+
 // What becomes of lines that find no room.
 enum class full_policy {
   block,        // their source waits
@@ -75,7 +77,13 @@ struct forward_config {
   // The input can be sent again later, as a file can. So the forwarder gives up if, before any
   // ingester has accepted it, every target denies access or is an unknown host.
   bool fail_fast = false;
+  // Set by with_loss_log(), or else by the forwarder. It is null in a node's built-in agent.
+  std::shared_ptr<agent_losses> losses;
 };
+
+// Returns a copy of `env` that reports to the loss log of the forwarder that will get `config`.
+// Create the forwarder's inputs with that copy.
+env::environment with_loss_log(const env::environment& env, forward_config& config);
 
 // What a node reads of its own machine, by an agent in its process. It sends to the node itself:
 // `how` names no ingester.

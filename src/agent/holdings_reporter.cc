@@ -100,11 +100,12 @@ void holdings_reporter::tell() {
   parts_.news.notify();
 }
 
-env::awaitable<void> holdings_reporter::leave() {
-  if (!running_) co_return;
-  look();
-  parts_.held.said.leaving = true;
-  tell();
+env::awaitable<void> holdings_reporter::leave(bool is_done) {
+  if (running_) {
+    look();
+    parts_.held.said.leaving = is_done;
+    tell();
+  }
   const boot_time until = parts_.env.clock.boot() + last_report_wait;
   while (parts_.held.told < parts_.held.number && parts_.env.clock.boot() < until) {
     co_await parts_.env.loop.sleep(last_report_check);

@@ -21,9 +21,9 @@ class holdings_reporter {
                     std::function<std::uint64_t()> read_until_ms);
 
   env::awaitable<void> run();
-  // Reports that the agent is exiting with nothing left to send, if a session is open. This takes
-  // at most half a second.
-  env::awaitable<void> leave();
+  // Sends the last report before the agent exits, if a session is open. `is_done` is true if
+  // nothing is left to read or send. This takes at most half a second.
+  env::awaitable<void> leave(bool is_done);
 
  private:
   // All lines written before `until_ms` are delivered once the mark `added` is acknowledged.

@@ -72,12 +72,7 @@ env::awaitable<void> output_lane::give(std::uint64_t number) {
   const auto load = [&] { return records_of(parts_.store, block); };
   auto records = co_await env::offload(parts_.env.loop, load);
   if (!records && records.error().code == errc::corruption) {
-    parts_.env.log.error("a block in the spool is damaged, so its lines are lost",
-                         {{"lines", block.records}, {"err", records.error().what}});
-    parts_.metrics.dropped.add(block.records);
-    parts_.store.done(number);
-    parts_.out.settled(number);
-    parts_.sink.notify();
+    parts_.sink.discard_damaged(block, "a block is damaged (" + records.error().what + ")");
     co_return;
   }
   if (!records) {
@@ -117,6 +112,8 @@ env::awaitable<void> output_lane::settle() {
 env::awaitable<result<>> output_lane::keep(const batch& from,
                                            const std::vector<output::refused_record>& which) {
   parts_.metrics.refused.add();
+  // The destination's reason is left out, because it may quote a line.
+  loss::report(parts_.env, "agent_output_rejected", {.subject = shown_, .lines = which.size()});
   if (!refused_)
     co_return fail(errc::unavailable,
                    "refused lines cannot be saved because there is no spool on disk (-spool)");

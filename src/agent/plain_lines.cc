@@ -1,5 +1,7 @@
 #include "agent/plain_lines.h"
 
+#include "oklog/loss/report.h"
+
 namespace oklog::node {
 
 namespace {
@@ -104,7 +106,8 @@ void plain_lines::read_the_rest(std::string& buffer) {
 void plain_lines::note_doubt() {
   in_doubt_ = true;
   greeter_.probe_next();
-  env_.log.error("lost the connection to an ingester, so the last lines sent to it may be lost");
+  loss::report(env_, "lines_undelivered",
+               {.values = {{"reason", "a connection broke before its lines were confirmed"}}});
 }
 
 env::awaitable<void> plain_lines::give_up_later() {

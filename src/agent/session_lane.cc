@@ -190,9 +190,10 @@ env::awaitable<void> session_lane::give(session_ptr link) {
 
 env::awaitable<result<>> session_lane::send_holdings(session_ptr link) {
   const std::uint64_t number = parts_.held.number;
-  link->told = number;
+  const bool has_losses = std::exchange(link->told, number) < parts_.held.losses_number;
   std::string out;
-  link->talk.tell(out, parts_.held.said);
+  if (has_losses) link->talk.tell(out, parts_.held.losses());
+  if (parts_.held.said.at_ms != 0) link->talk.tell(out, parts_.held.said);
   if (!out.empty()) {
     CO_TRY(co_await link->stream->write(out));
   }
@@ -212,13 +213,7 @@ env::awaitable<result<>> session_lane::send_block(session_ptr link, std::uint64_
   result<std::shared_ptr<const std::string>> data = block.data;
   if (!block.data) data = co_await env::offload(parts_.env.loop, load);
   if (!data && data.error().code == errc::corruption) {
-    parts_.env.log.error("a block in the spool is damaged, so its lines are lost",
-                         {{"lines", block.records}, {"err", data.error().what}});
-    parts_.metrics.dropped.add(block.records);
-    parts_.store.done(number);
-    parts_.out.settled(number);
-    parts_.news.notify();
-    parts_.sink.notify();
+    parts_.sink.discard_damaged(block, "a block is damaged (" + data.error().what + ")");
     co_return result<>{};
   }
   if (!data) {
@@ -249,17 +244,8 @@ env::awaitable<bool> session_lane::redate_old_lines(const spooled_block& block,
   const auto count = [&] { return count_too_old(data, old); };
   const auto lines = co_await env::offload(parts_.env.loop, count);
   if (!lines || *lines == 0) co_return false;  // If the block is damaged, the ingester reports it.
-  old_lines_ += *lines;
   co_await parts_.sink.redate_block(block.number, parts_.sink.now_ms(), 0);
   co_return true;
-}
-
-void session_lane::log_old_lines() {
-  if (old_lines_ == 0) return;
-  parts_.env.log.warn(
-      "lines in the spool were older than the retention period, so they were given a later "
-      "timestamp",
-      {{"lines", std::exchange(old_lines_, 0)}});
 }
 
 env::awaitable<void> session_lane::hear(session_ptr link) {
@@ -314,7 +300,6 @@ bool session_lane::read_replies(session_link& link) {
 void session_lane::answered(session_link& link, const session::ack& a) {
   if (link.heard >= link.busy_until) link.being_replaced = false;
   finder_.lines_taken();
-  log_old_lines();
   while (!link.unanswered.empty() && link.unanswered.front().n <= a.n) {
     const std::uint64_t number = link.unanswered.front().block;
     link.unanswered.pop_front();

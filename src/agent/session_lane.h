@@ -15,11 +15,13 @@
 
 namespace oklog::node {
 
-// The latest report of undelivered lines, which is sent by the lane for current records.
+// The latest report of undelivered lines and losses, which is sent by the lane for current records.
 struct holdings_report {
   session::holdings said;
   std::uint64_t number = 0;  // 0 if there is nothing to report.
   std::uint64_t told = 0;    // The number of the last report that was sent.
+  std::function<session::losses()> losses;
+  std::uint64_t losses_number = 0;  // The number of the last report that must include the losses.
 };
 
 // Holds the objects shared by all parts of an agent that communicate with ingesters.
@@ -66,7 +68,6 @@ class session_lane {
   env::awaitable<void> look_elsewhere(session_ptr link);
   void leave(const session_ptr& link);
   env::awaitable<void> close_gracefully(session_ptr link);
-  void log_old_lines();
   void give_up(session_link& link);
   env::awaitable<void> give(session_ptr link);
   env::awaitable<result<>> send_holdings(session_ptr link);
@@ -90,7 +91,6 @@ class session_lane {
   boot_time busy_at_{};            // When the lane last had something to send.
   boot_time ask_again_{};          // The earliest time for the next search.
   std::string error_;
-  std::uint64_t old_lines_ = 0;  // The number of adjusted timestamps not yet logged.
 };
 
 }  // namespace oklog::node

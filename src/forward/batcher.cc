@@ -173,8 +173,8 @@ std::uint64_t batcher::valid_date(std::uint64_t ms, std::uint32_t records) {
   const bool in_range = ms >= when_.since && ms <= when_.now + (named ? minute_ms : 0);
   // Timestamps up to a second in the future are not counted, because clocks often differ that much.
   const bool worth_saying = ms < when_.since || ms > when_.now + 1000;
-  if (worth_saying) redated_ += records;
   if (in_range) return ms;
+  if (worth_saying) redated_ += records;
   if (!named) return when_.now;
   const std::uint64_t step = ms > when_.now ? minute_ms : hour_ms;
   return std::max(when_.since, when_.now - when_.now % step);

@@ -141,6 +141,39 @@ constexpr auto kind_table = std::to_array<kind>({
      "Find the reason in the node's log, and check the receiver with `oklog alert test {subject}`"},
 
     // Agents and their spools
+    {"agent_stuck", stalled, origin::node,
+     "the agent on {subject} has {waiting} {waiting|line|lines} waiting, and has made no progress "
+     "for at least five minutes",
+     "Check that the agent is running, and read its log. If the machine is permanently gone, "
+     "dismiss this problem",
+     5min, "an agent has stopped delivering lines"},
+    {"agent_silent", stalled, origin::node,
+     "the fleet agent {subject} has not reported for at least a minute",
+     "Check its machine, or run `oklog agents forget {subject}` if it will not return"},
+    {"spool_unwritable", stalled, origin::agent,
+     "the agent has paused its inputs because it cannot write to its spool: {reason}",
+     "Free up space on that disk or repair it, and the agent will continue where it stopped", 30s,
+     "an agent has paused its inputs"},
+    {"lines_set_aside", stalled, origin::agent,
+     "the agent has set aside {lines} that the nodes rejected",
+     "The agent retries them every hour, and its log gives the reason for the rejection"},
+    {"spool_full", lost, origin::agent, "the agent dropped {lines} because its spool was full",
+     "Find out why the lines were not delivered in time. Increase -spool.size, or use -on-full "
+     "block to make the sending program wait"},
+    {"spool_damaged", lost, origin::agent,
+     "the agent could not read {lines} from its spool {subject}, because {reason}",
+     "Check that disk, unless the machine crashed or the agent was killed at that time"},
+    {"lines_undelivered", lost, origin::agent, "the agent may have lost {lines}, because {reason}",
+     "Send these lines again unless they came from a followed file or a queue. A spool on disk "
+     "(-spool) keeps lines until a node has acknowledged them"},
+    {"agent_output_rejected", rejected, origin::agent,
+     "{subject} permanently rejected {lines} from the agent",
+     "The agent's log gives the reason. If the spool is on disk, the lines are saved there in "
+     "output.refused.jsonl"},
+    {"agent_redated", altered, origin::agent,
+     "the agent gave {lines} a new timestamp, because the original one was in the future or older "
+     "than the retention period",
+     "Check the clock and time zone of the program that wrote them, or keep the topic for longer"},
 
     // The inputs of agents
     {"input_failing", stalled, origin::agent, "the input {subject} is not being read: {reason}",

@@ -507,9 +507,15 @@ env::awaitable<bool> process::impl::drain() {
   co_return everything_kept;
 }
 
-process::process(env::environment env, config c, std::unique_ptr<local_inputs> local)
-    : impl_(std::make_unique<impl>(env, std::move(c), std::move(local))) {}
+process::process(env::environment env, config c)
+    : impl_(std::make_unique<impl>(env, std::move(c))) {}
 process::~process() = default;
+env::environment process::with_loss_log(env::environment env) {
+  return impl_->losses().environment(env);
+}
+void process::read_locally(local_inputs what) {
+  impl_->make_agent(std::move(what));
+}
 env::awaitable<int> process::run() {
   co_return co_await impl_->run();
 }

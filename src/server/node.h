@@ -21,9 +21,13 @@ namespace oklog::node {
 
 class process {
  public:
-  // `local`: null: nothing is read here. REQUIRES then: there is an ingester.
-  process(env::environment env, config c, std::unique_ptr<local_inputs> local = nullptr);
+  process(env::environment env, config c);
   ~process();
+
+  // Returns a copy of `env` that reports to this node's loss log. Create local inputs with it.
+  env::environment with_loss_log(env::environment env);
+  // Adds the built-in agent. Call this before run(). REQUIRES: the node has an ingester.
+  void read_locally(local_inputs what);
 
   env::awaitable<int> run();
   // May be called again; loop thread.

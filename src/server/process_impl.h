@@ -43,7 +43,7 @@ cluster::role role_of(const config& c);
 
 class process::impl {
  public:
-  impl(env::environment env, config c, std::unique_ptr<local_inputs> local)
+  impl(env::environment env, config c)
       : config_(std::move(c)),
         time_(env.clock),
         losses_({time_, env.fs, env.net, env.loop, env.random, env.log}, registry_),
@@ -68,7 +68,6 @@ class process::impl {
     limits_.requires_tls = config_.tls.require;
     env_.self = &caller_;  // All components created after this point use `caller_`.
     gossip_.on_keys([this](const cluster::keyring& ring) { keys_.set(ring); });
-    if (local) make_agent(std::move(*local));
     registry_
         .make_gauge("oklog_build_info", "Always 1. The label shows the running version.",
                     {{"version", OKLOG_VERSION}})
@@ -92,6 +91,8 @@ class process::impl {
   bool ready_ = false;
   const config_state* config_state_ = nullptr;
   const http::router& routes() const { return routes_; }
+  void make_agent(local_inputs what);
+  loss::log& losses() { return losses_; }
 
  private:
   env::awaitable<result<>> open();
@@ -122,7 +123,6 @@ class process::impl {
   env::awaitable<void> take_new_id();
   env::awaitable<result<>> announce();
   env::awaitable<result<>> open_for_lines();
-  void make_agent(local_inputs what);
   env::awaitable<result<>> begin_agent();
   // Shuts the node down gracefully. Returns false if received lines could not be written to disk.
   env::awaitable<bool> drain();

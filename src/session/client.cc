@@ -1,8 +1,10 @@
 #include "oklog/session/client.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "oklog/base/assert.h"
+#include "oklog/base/text.h"
 
 namespace oklog::session {
 namespace {
@@ -40,6 +42,10 @@ void client::tell(std::string& out, const holdings& h) const {
   if (host_ && host_->hears_holdings) out += format(h);
 }
 
+void client::tell(std::string& out, const losses& l) const {
+  if (hears_losses_) out += format(l);
+}
+
 // Returns true well before the limits, so that the streams of one more block always fit.
 bool client::worn() const {
   return streams_.size() > streams_max / 2 || stream_lines_bytes_ > stream_lines_bytes_max / 2;
@@ -51,7 +57,9 @@ result<std::optional<reply>> client::next() {
     if (heard_.size() >= line_bytes_max) return broken("a reply line is too long");
     return std::optional<reply>();
   }
-  auto said = parse_reply(std::string_view(heard_).substr(0, end));
+  const std::string_view line = std::string_view(heard_).substr(0, end);
+  auto said = parse_reply(line);
+  if (!host_) hears_losses_ = std::ranges::count(split(line, ' '), losses_supported) > 0;
   heard_.erase(0, end + 1);
   if (!said) return broken(said.error().what);
   TRY(apply(*said));

@@ -5,6 +5,7 @@
 
 #include "oklog/base/assert.h"
 #include "oklog/base/text.h"
+#include "oklog/session/losses.h"
 #include "session/words.h"
 
 namespace oklog::session {
@@ -159,7 +160,7 @@ std::string format(const welcome& w) {
   if (!w.cluster.empty()) put_word(out, "cluster", w.cluster);
   if (!w.topic.empty()) put_word(out, "topic", w.topic);
   if (w.dynamic_topics) put_word(out, "topics", "dynamic");
-  if (w.hears_holdings) put_word(out, "held", 1);
+  if (w.hears_holdings) out.append(" held=1 ").append(losses_supported);
   if (w.sends_updates) put_word(out, "updates", 1);
   if (w.kept) put_kept(out, *w.kept);
   put_peers(out, w.ingesters);

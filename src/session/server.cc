@@ -21,7 +21,7 @@ std::optional<server::event> server::next(std::string_view& bytes) {
       bytes = {};
     } else if (state_ == state::lines) {
       found = lines{std::exchange(bytes, {})};
-    } else if (state_ == state::block) {
+    } else if (state_ == state::block || state_ == state::losses) {
       found = next_block(bytes);
     } else {
       found = next_line(bytes);
@@ -62,6 +62,7 @@ std::optional<server::event> server::obey(std::string_view line) {
   if (what == "STREAM") return announce(line);
   if (what == "BLOCK" || what == "AGAIN") return begin_block(rest, what == "AGAIN");
   if (what == "HELD") return read_holdings(line);
+  if (what == "LOSSES") return begin_losses(rest);
   return refuse(reason::malformed, "expected STREAM, BLOCK or AGAIN");
 }
 
@@ -102,14 +103,27 @@ std::optional<server::event> server::begin_block(std::string_view size, bool aga
   return std::nullopt;
 }
 
+std::optional<server::event> server::begin_losses(std::string_view size) {
+  const std::uint64_t bytes = parse_number<std::uint64_t>(size).value_or(0);
+  if (bytes == 0 || bytes > losses_bytes_max) {
+    return refuse(reason::malformed, "the size of LOSSES must be from 1 byte to 256 KiB");
+  }
+  block_left_ = bytes;
+  state_ = state::losses;
+  return std::nullopt;
+}
+
 std::optional<server::event> server::next_block(std::string_view& bytes) {
   const std::size_t size = std::min<std::uint64_t>(block_left_, bytes.size());
   block_.bytes += bytes.substr(0, size);
   bytes.remove_prefix(size);
   block_left_ -= size;
   if (block_left_ > 0) return std::nullopt;
-  state_ = state::commands;
-  return std::exchange(block_, {});
+  block whole = std::exchange(block_, {});
+  if (std::exchange(state_, state::commands) == state::block) return whole;
+  auto said = parse_losses(whole.bytes);
+  if (!said) return refuse(reason::malformed, said.error().what);
+  return std::move(*said);
 }
 
 server::event server::refuse(reason why, std::string text) {

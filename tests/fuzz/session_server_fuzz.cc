@@ -37,6 +37,14 @@ std::string said_again(const holdings& h) {
   return line;
 }
 
+// Checks that an agent's losses are bounded, and can be parsed again after they are formatted.
+std::string losses_again(const losses& l) {
+  demand(!l.agent.empty() && l.entries.size() <= losses_max);
+  std::string message = format(l);
+  demand(parse_losses(std::string_view(message).substr(message.find('\n') + 1)).has_value());
+  return message;
+}
+
 std::string understood(std::string_view bytes, std::size_t step) {
   server s;
   std::string out;
@@ -53,6 +61,7 @@ std::string understood(std::string_view bytes, std::size_t step) {
         look_at(*b);
       }
       if (const auto* h = std::get_if<holdings>(&*e)) out += said_again(*h);
+      if (const auto* l = std::get_if<losses>(&*e)) out += losses_again(*l);
       if (const auto* r = std::get_if<refusal>(&*e)) out += format(reply(*r));
     }
     demand(piece.empty());

@@ -179,7 +179,7 @@ TEST_CASE_METHOD(followed_log,
   world.run_for(2min);
   CHECK(stored_texts() == file_texts{"old", "kept"});
   CHECK(age_of("old") <= (short_rule ? 12h : 84h));
-  CHECK(agent_logged("older than the retention period", "lines=1"));
+  CHECK(agent_logged("older than the retention period", "gave 1 line a new timestamp"));
 }
 
 }  // namespace

@@ -72,7 +72,7 @@ class Refused(AgentCase):
     def test_the_agent_reports_damage_to_the_file_in_which_it_saves_rejected_lines(self) -> None:
         flags = ("-exec", "echo hello", "-exec.interval", "1h", "-topic", "other", self.closed.durable)
         for damage, message in ((lambda data: data[:-4] + b"\0\1\2\3", "a block of refused lines is damaged"),
-                                (lambda data: b"garbage", "a file of refused lines is damaged, so those lines are lost")):
+                                (lambda data: b"garbage", "a file of refused lines is damaged")):
             agent = self.agent(*flags, env=self.token)
             self.until_logged("Its lines are set aside")
             agent.terminate()
@@ -97,7 +97,7 @@ class Damage(AgentCase):
         (spool / "cluster").write_text("cluster \n")  # A single node generates its cluster ID only after a delay.
         agent_id = json.loads((spool / "fleet").read_text())["id"]
         for pattern, damage, consequence, keeps_id in (
-                ("*.spool", lambda data: data + b"garbage", "spool was discarded because it is incomplete or damaged", True),
+                ("*.spool", lambda data: data + b"garbage", "the last write was incomplete or damaged", True),
                 ("*.spool", lambda data: bytes(len(data)), "lines may be stored twice or skipped", True),
                 ("cluster", lambda data: b"", "its lines will be sent to the first cluster that responds", True),
                 ("fleet", lambda data: data[:len(data) // 2], "fleet inputs are paused", True),

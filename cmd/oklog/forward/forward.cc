@@ -274,7 +274,7 @@ int run_agent(node::forward_config config, const input_options& options, const f
   place.zones = machine_zones(world.env());
   place.labels = config.labels;
   place.variables = given.variables;
-  auto all = make_inputs(options, world.env(), place);
+  auto all = make_inputs(options, node::with_loss_log(world.env(), config), place);
   if (!all) return say(f.verb().c_str(), all.error().what, exit_usage);
   const auto may_give = [&](std::string_view name) {
     return place.by_fleet || std::ranges::any_of(options, [name](const auto& option) {

@@ -512,9 +512,11 @@ int serve(const std::vector<std::string>& args, serve_flags& s) {
       stderr_is_terminal() ? &start_log::wrap(log, s.logging.may_be_brief()) : nullptr;
   env::real_world world(std::move(log), node::pool_threads());
   const env::environment env = world.env();
+  node::process process(env, s.config);
   std::unique_ptr<node::local_inputs> local;
   if (s.local) {
-    if (auto code = s.local->apply(s.f, given, s.config, env, local)) return *code;
+    const env::environment for_inputs = process.with_loss_log(env);
+    if (auto code = s.local->apply(s.f, given, s.config, for_inputs, local)) return *code;
   }
   if (auto code = check_key_file(s.f, env.fs, s.config.st.bucket.client)) return *code;
   tell_useless(s, env.log);
@@ -536,7 +538,7 @@ int serve(const std::vector<std::string>& args, serve_flags& s) {
   config_watch watch(env, s.f, given, local != nullptr, [&args, &s](configured_words& to) {
     return read_node_flags_again(args, s, to);
   });
-  node::process process(env, s.config, std::move(local));
+  if (local) process.read_locally(std::move(*local));
   process.report_config(watch.state());
   int signals = 0;
   const auto on_signal = [&process, &signals, start](int) {

@@ -1,5 +1,7 @@
 #include "cmd/oklog/status/agent_screen.h"
 
+#include <set>
+
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/status/status_screen.h"
 #include "oklog/query/terminal.h"
@@ -133,9 +135,20 @@ std::vector<std::string> agent_attention(const ordered_json& status) {
 
 namespace {
 
-// Returns the inputs' notes, which describe conditions that are not necessarily problems.
+// Returns the agent's losses and its inputs' notes, except for facts that are listed as problems.
 std::vector<std::string> agent_notes(const ordered_json& status) {
   std::vector<std::string> all;
+  std::set<std::string> problems{"input_failing", "spool_unwritable", "lines_set_aside"};
+  if (count_in(member_in(status, "spool"), "dropped") > 0) problems.insert("spool_full");
+  if (count_in(member_in(status, "output"), "refused") > 0)
+    problems.insert("agent_output_rejected");
+  for (const ordered_json& e : list_in(status, "losses")) {
+    if (problems.contains(text_in(e, "code"))) continue;
+    constexpr std::size_t up_to_seconds = std::string_view("2006-01-02T15:04:05").size();
+    all.push_back(agent_text(e, "text") + " (most recently at " +
+                  agent_text(e, "last").substr(0, up_to_seconds) + "Z). " +
+                  agent_text(e, "remedy"));
+  }
   for (const ordered_json& source : list_in(status, "inputs")) {
     const std::string note = agent_text(source, "note");
     if (!note.empty()) all.push_back(agent_text(source, "name") + ": " + note);

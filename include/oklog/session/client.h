@@ -19,6 +19,7 @@
 #include <unordered_set>
 
 #include "oklog/session/holdings.h"
+#include "oklog/session/losses.h"
 #include "oklog/session/reply.h"
 
 namespace oklog::session {
@@ -37,8 +38,9 @@ class client {
   // sent the block before. Returns the block number for ACK and NAK. REQUIRES: welcomed().
   std::uint64_t begin_block(std::string& out, std::uint64_t bytes, bool again);
 
-  // Writes a HELD report if the ingester supports it. The ingester does not reply.
+  // These write a HELD or LOSSES report if the ingester supports it. The ingester does not reply.
   void tell(std::string& out, const holdings& h) const;
+  void tell(std::string& out, const losses& l) const;
 
   // Returns true if another block may be sent before the next ACK. One block is always allowed.
   bool has_room() const { return in_flight_.empty() || unanswered_bytes_ < window_; }
@@ -75,6 +77,7 @@ class client {
   std::uint64_t sent_ = 0;
   std::uint64_t answered_ = 0;
   std::uint64_t refused_ = 0;  // The number of the last rejected block.
+  bool hears_losses_ = false;
   bool leaving_ = false;
 };
 

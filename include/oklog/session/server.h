@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "oklog/session/holdings.h"
+#include "oklog/session/losses.h"
 #include "oklog/session/reply.h"
 
 namespace oklog::session {
@@ -31,7 +32,7 @@ class server {
     bool again = false;   // True if the block is being resent.
     std::string bytes;
   };
-  using event = std::variant<greeting, lines, block, holdings, refusal>;
+  using event = std::variant<greeting, lines, block, holdings, losses, refusal>;
 
   // Consumes and returns the next event in `bytes`, or returns nullopt once `bytes` is used up. No
   // events follow a refusal.
@@ -45,7 +46,7 @@ class server {
   std::size_t held_bytes() const { return block_.bytes.size(); }
 
  private:
-  enum class state { greeting, lines, commands, block, over };
+  enum class state { greeting, lines, commands, block, losses, over };
 
   std::optional<event> next_line(std::string_view& bytes);
   std::optional<event> next_block(std::string_view& bytes);
@@ -54,11 +55,12 @@ class server {
   std::optional<event> announce(std::string_view line);
   std::optional<event> read_holdings(std::string_view line);
   std::optional<event> begin_block(std::string_view size, bool again);
+  std::optional<event> begin_losses(std::string_view size);
   event refuse(reason why, std::string text);
 
   state state_ = state::greeting;
   std::string line_;  // The start of an incomplete line.
-  block block_;       // The part of a block that has arrived so far.
+  block block_;       // The part of a block or LOSSES message that has arrived so far.
   std::uint64_t block_left_ = 0;
   std::uint64_t blocks_ = 0;
   std::unordered_map<std::uint64_t, origin> streams_;

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/ingest/agent_watch.h"
 #include "node/ingest/ingester.h"
 #include "node/ingest/input_stats.h"
 #include "node/ingest/session_terms.h"
@@ -33,6 +34,7 @@ constexpr duration busy_for = std::chrono::seconds(1);
 // The longest time that a fatal error is delayed while earlier data is being acknowledged.
 constexpr duration last_answers_max = std::chrono::seconds(10);
 constexpr duration stores_heard_within = std::chrono::seconds(30);
+constexpr duration held_back_noted_each = std::chrono::seconds(5);
 constexpr duration look_again = std::chrono::milliseconds(200);
 
 // The client of a session. It is authorized once, during the greeting, for the whole session.
@@ -205,6 +207,7 @@ class open_session {
   promise port_;
   promise promise_ = promise::of_the_port;
   session_sender sender_;
+  agent_watch agent_{in_};
   session::server parser_;
   std::optional<ingest::line_source> lines_;
   std::uint64_t owed_lines_ = 0;
@@ -266,7 +269,11 @@ env::awaitable<void> open_session::read_all(std::string begun) {
     if (!room || ending_) break;
     line_sender* const who = sender_.who();
     if (who != nullptr && who->held_back()) {
-      const auto allowed = co_await who->until_allowed();
+      agent_.note_held_back();
+      auto pacing = env::with_timeout(in_.environment().loop, held_back_noted_each,
+                                      "the rate limit", who->until_allowed());
+      const auto allowed = co_await std::move(pacing);
+      if (!allowed && allowed.error().code == errc::timeout) continue;
       if (!allowed && allowed.error().code == errc::conflict) {
         end_with(reason::unauthorized, allowed.error().what);
       }
@@ -345,7 +352,11 @@ std::vector<open_session::block> open_session::parse(std::string_view bytes) {
   while (auto next = parser_.next(bytes)) {
     if (const auto* g = std::get_if<session::greeting>(&*next)) greet(*g);
     if (const auto* l = std::get_if<session::server::lines>(&*next)) take_lines(l->text);
-    if (auto* h = std::get_if<session::holdings>(&*next); h && welcomed_) in_.hear(std::move(*h));
+    if (auto* h = std::get_if<session::holdings>(&*next); h && welcomed_)
+      agent_.hear(std::move(*h));
+    if (auto* l = std::get_if<session::losses>(&*next); l && welcomed_) {
+      agent_.hear(std::move(*l), *sender_.who());
+    }
     auto* b = std::get_if<block>(&*next);
     if (b != nullptr && welcomed_) blocks.push_back(std::move(*b));
     if (auto* r = std::get_if<session::refusal>(&*next)) {
@@ -463,6 +474,7 @@ env::awaitable<void> open_session::take(std::vector<block> blocks) {
 // Returns false if the session must end.
 bool open_session::take_or_refuse(const block& b, verdict found, const dates& may_have) {
   if (auto* valid = std::get_if<session::checked_block>(&found)) {
+    agent_.note_progress();
     take(b, std::move(*valid));
     return true;
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "node/ingest/agent_watch.h"
 #include "node/query/store_round.h"
 #include "oklog/base/text.h"
 
@@ -85,6 +86,7 @@ env::awaitable<void> holdings_poller::run() {
     asked_ = begun;
     heard_.notify();
     book_.forget_silent(begun);
+    report_silent_agents(env_, book_, members_);
     co_await env_.loop.sleep(ask_while_queried);
     (void)co_await wanted_.wait_for(ask_at_rest);
     const bool stopped = co_await env::is_cancelled();

@@ -140,7 +140,13 @@ env::awaitable<void> fleet_manager::update_gauges() {
   for (std::size_t i = 0; i < in_state_.size(); ++i) {
     in_state_[i].set(static_cast<double>(now.in_state[i]));
   }
+  silent_.assign(now.are_many_lost() ? std::vector<loss::event>() : now.lost_of_late);
   co_return;
+}
+
+bool fleet_manager::counts::are_many_lost() const {
+  const std::uint64_t lost = lost_of_late.size();
+  return lost >= many_lost || (lost > 0 && 10 * lost >= total());
 }
 
 // Counts only the agents that this node is responsible for, so that no agent is counted twice.
@@ -156,7 +162,7 @@ fleet_manager::counts fleet_manager::count() const {
     const api::agent_state state = state_of(a, now);
     ++all.in_state[place_of(state)];
     const bool of_late = now - a.at < lost_of_late_for;
-    if (state == api::agent_state::lost && of_late) ++all.lost_of_late;
+    if (state == api::agent_state::lost && of_late) all.lost_of_late.push_back({.subject = id});
     if (is_twice(a, now)) all.twice.push_back(id);
     if (state != api::agent_state::ok) continue;
     if (!a.config_warning.empty()) {
@@ -169,9 +175,6 @@ fleet_manager::counts fleet_manager::count() const {
 
 std::vector<std::string> fleet_manager::attention() const {
   const counts now = count();
-  std::uint64_t all = 0;
-  for (const std::uint64_t n : now.in_state) all += n;
-  const std::uint64_t lost = now.lost_of_late;
   std::vector<std::string> out;
   if (env_.clock.boot() < withheld_until_) out.push_back(withheld_);
   if (!now.twice.empty()) {
@@ -184,8 +187,8 @@ std::vector<std::string> fleet_manager::attention() const {
   }
   add_first_of(out, now.config_warnings);
   add_first_of(out, now.input_warnings);
-  if (lost == 0 || (lost < many_lost && 10 * lost < all)) return out;
-  out.push_back(std::to_string(lost) + " of " + std::to_string(all) +
+  if (!now.are_many_lost()) return out;
+  out.push_back(std::to_string(now.lost_of_late.size()) + " of " + std::to_string(now.total()) +
                 " agents have not reported for at least a minute. Run `oklog agents` to list them, "
                 "and `oklog agents forget` to remove any that will not return");
   return out;

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <array>
+#include <numeric>
 #include <optional>
 #include <string>
 #include <vector>
@@ -14,6 +15,7 @@
 #include "node/documents/document_keeper.h"
 #include "oklog/base/metrics.h"
 #include "oklog/env/task_group.h"
+#include "oklog/loss/report.h"
 
 namespace oklog::node {
 
@@ -49,10 +51,13 @@ class fleet_manager final : public api::fleet_service {
  private:
   struct counts {
     std::array<std::uint64_t, 4> in_state{};  // Indexed by api::agent_state.
-    std::uint64_t lost_of_late = 0;
+    std::vector<loss::event> lost_of_late;
     std::vector<std::string> twice;  // IDs that two agents are using at the same time.
     std::vector<std::string> config_warnings;
     std::vector<std::string> input_warnings;
+
+    std::uint64_t total() const { return std::accumulate(in_state.begin(), in_state.end(), 0ULL); }
+    bool are_many_lost() const;
   };
   counts count() const;
   result<> can_answer(bool leaving) const;
@@ -72,6 +77,7 @@ class fleet_manager final : public api::fleet_service {
   agent_registry agents_;
   fleet_round round_;
   std::array<gauge, 4> in_state_;
+  loss::stall silent_{env_, "agent_silent"};
   bool open_ = false;
   env::event moved_;  // Signalled when the documents change, and by close().
   std::uint64_t made_for_ = 0;

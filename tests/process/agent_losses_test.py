@@ -1,0 +1,60 @@
+"""Tests that an agent's losses appear in its own status and metrics, and in the status of the cluster."""
+import json
+import pathlib
+import unittest
+import urllib.request
+from typing import Any
+
+import oklog
+from agent_case import AgentCase
+
+
+def codes_at(api: str) -> list[str]:
+    with urllib.request.urlopen(f"http://{api}/-/status", timeout=oklog.PATIENCE) as response:
+        status: Any = json.load(response)
+    return [entry["code"] for entry in status.get("losses", [])]
+
+
+def damage(spool: pathlib.Path) -> None:
+    with max(spool.glob("*.spool")).open("ab") as f:
+        f.write(b"garbage")
+
+
+class AgentLosses(AgentCase):
+    def test_a_damaged_spool_is_reported_by_the_agent_and_by_the_node(self) -> None:
+        node = self.node().start()
+        flags = ("-file", self.append("app.log", "hello\n"), node.durable)
+        agent = self.agent(*flags)
+        self.stored(node, "hello")
+        agent.terminate()
+        agent.wait()
+        self.assertEqual(codes_at(node.api), [])
+        damage(pathlib.Path(self.where, "spool"))
+        self.agent(*flags)
+        oklog.until(lambda: codes_at(node.api) == ["spool_damaged"], "the node to list the loss")
+        self.assertRegex(self.agent_status(), r"(?s)^OK: .*\nNote: the agent could not read some lines from its spool")
+        with urllib.request.urlopen(f"http://{self.agent_api}/metrics", timeout=oklog.PATIENCE) as response:
+            self.assertIn(b'oklog_loss_events_total{kind="spool_damaged"} 1\n', response.read())
+
+    def test_a_command_that_sends_a_file_once_reports_its_losses_before_it_exits(self) -> None:
+        node = self.node().start()
+        spool = pathlib.Path(self.where, "spool")
+        for text in ("first", "second"):
+            done = oklog.run("forward", "-spool", str(spool), self.append(f"{text}.log", f"{text}\n"), node.durable)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            damage(spool)
+        oklog.until(lambda: codes_at(node.api) == ["spool_damaged"], "the node to list the loss")
+
+    def test_a_built_in_agent_uses_the_loss_log_of_its_node(self) -> None:
+        node = self.node("-file", self.append("app.log", "hello\n")).start()
+        self.stored(node, "hello")
+        node.stop()
+        spool = next(pathlib.Path(self.where).rglob("*.spool")).parent
+        damage(spool)
+        node.start()
+        oklog.until(lambda: codes_at(node.api) == ["spool_damaged"], "the node to list the loss")
+        self.assertFalse((spool / "losses.json").exists())
+
+
+if __name__ == "__main__":
+    unittest.main()
