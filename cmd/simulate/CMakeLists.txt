@@ -28,7 +28,7 @@ endif()
 
 # Each range of seeds brings in another part of the product (see docs/dev/simulation.md).
 # The quick tier runs two short histories from the start of every range.
-foreach(seed 1 3000001 4000001 5000001 6000001 7000001 7500001 8000001 8500001 8750001 9000001 9500001 9750001)
+foreach(seed 1 2990001 3000001 4000001 5000001 6000001 7000001 7500001 8000001 8500001 8750001 9000001 9500001 9750001)
   oklog_add_test(cluster.short.${seed}
                  COMMAND simulate cluster --no-progress --seed ${seed} --count 2 --nodes 3 --seconds 30
                  PROPERTIES PROCESSORS 2)

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "forward/spool_entry.h"
 #include "oklog/base/json.h"
+#include "oklog/forward/spool.h"
 #include "oklog/input/config.h"
 #include "oklog/input/files.h"
 #include "testing/history/load.h"
@@ -16,9 +18,11 @@ const std::string log_dir = "/var/log";
 const std::string log_name = log_dir + "/app.log";
 // This file's input is reconfigured arbitrarily, so its lines may be missing but never duplicated.
 const std::string extra_name = log_dir + "/extra.log";
+const std::string spool_dir = "/var/lib/oklog-agent";
 constexpr duration reply_patience = 5s;
 // Without change notifications, an agent confirms a truncation only after it has lasted a minute.
 constexpr duration truncation_stands = 70s;
+constexpr duration cut_off_for = 10s;
 constexpr duration end_patience = 3min;
 
 void must(const result<>& done) {
@@ -94,7 +98,7 @@ void agents::start_process(machine& m) {
     config.targets.push_back({name, 7652, env::lookup_kind::system});
   }
   config.api = env::endpoint{"0.0.0.0", port};
-  config.spool = "/var/lib/oklog-agent";
+  config.spool = spool_dir;
   config.host = m.host->name();
   if (plan_.managed) return start_managed(m, std::move(config));
   input::file_rule rule;
@@ -102,8 +106,9 @@ void agents::start_process(machine& m) {
   rule.time = input::line_time::now;
   rule.topic = plan_.topics ? "t0" : "";
   const std::vector<std::string> own{config.spool};
+  const env::environment env = node::with_loss_log(m.host->env(), config);
   begin_life(m, std::move(config),
-             std::make_unique<input::file_input>(m.host->env(), std::vector{rule}, own));
+             std::make_unique<input::file_input>(env, std::vector{rule}, own));
 }
 
 // Starts a managed agent, which is given only the nodes' addresses and no inputs.
@@ -117,7 +122,8 @@ void agents::start_managed(machine& m, node::forward_config config) {
   if (i % 2 == 0) config.fleet.id = m.host->name();
   input::agent_inputs_options options;
   options.own = {config.spool};
-  auto inputs = input::make_agent_inputs(m.host->env(), std::move(options));
+  auto inputs =
+      input::make_agent_inputs(node::with_loss_log(m.host->env(), config), std::move(options));
   ASSERT(inputs.has_value(), "an agent begins without inputs");
   config.fleet.inputs = inputs->get();
   begin_life(m, std::move(config), std::move(*inputs));
@@ -142,7 +148,39 @@ void agents::start() {
   for (std::size_t i = 0; i < machines_.size(); ++i) {
     start_process(machines_[i]);
     tasks_.spawn(write_for_ever(i));
+    if (plan_.damages_spools) tasks_.spawn(damage_spool_later(i));
   }
+}
+
+// The agent is cut off first, so that its spool has the only copy of some lines that it has read.
+env::awaitable<void> agents::damage_spool_later(std::size_t i) {
+  machine& m = machines_[i];
+  co_await world_.loop().sleep(plan_.trouble / 3);
+  for (std::size_t n = 0; n < nodes_.size(); ++n) {
+    world_.net().clog(m.host->name(), nodes_.host(n).name(), cut_off_for);
+  }
+  co_await world_.loop().sleep(cut_off_for);
+  const bool stopped = co_await env::is_cancelled();
+  if (stopped || healed_ || !m.host->alive()) co_return;
+  die(i, false, 1s);
+  damage_spool(m);
+}
+
+// Spares the newest block, because the agent would read its lines from the file again.
+void agents::damage_spool(machine& m) {
+  sim::disk& d = m.host->stored();
+  const std::unique_ptr<sim::disk> copy = d.kill_process();
+  const auto opened = spool::open(*copy, spool_dir);
+  if (!opened) return;
+  const auto& blocks = (*opened)->blocks();
+  for (const auto& [number, b] : blocks) {
+    const auto bytes = (*opened)->load(b);
+    if (!bytes || b.aside || number == blocks.rbegin()->first) continue;
+    decode_block(**bytes)->for_each(
+        [&](const record_view& r) { m.damaged.insert(book_.identify(r.text).value()); });
+    d.bit_flip(spool_path(spool_dir, b.file), b.offset);
+  }
+  m.written.clear();  // A result cannot be expected to have the lost lines.
 }
 
 void agents::die(std::size_t i, bool power_lost, duration lasts) {
@@ -267,6 +305,11 @@ env::awaitable<std::string> agents::look(machine& m) {
     end_process(m);
     start_machine(m);
   }
+  std::uint64_t reported = 0;
+  for (const json& e : list_in(status, "losses")) {
+    if (text_in(e, "code") == "spool_damaged") reported += count_in(e, "lines");
+  }
+  m.covers_damage = reported >= m.damaged.size();
   if (waiting > 0) co_return m.host->name() + " holds " + std::to_string(waiting) + " lines";
   for (const auto& source : status["inputs"]) {
     const std::uint64_t behind = source.value("behind", std::uint64_t{0});
@@ -289,6 +332,9 @@ env::awaitable<void> agents::look_for_ever(duration every) {
     }
     well = found.empty() ? well + 1 : 0;
     if (!found.empty()) why_not_ = std::move(found);
+  }
+  for (const machine& m : machines_) {
+    if (m.covers_damage) std::erase_if(lines_, [&m](auto n) { return m.damaged.contains(n); });
   }
   for (const std::uint64_t n : lines_) book_.kept(n, promise::on_disk, world_.elapsed());
   why_not_.clear();

@@ -1,11 +1,13 @@
 // Simulates machines on which programs write numbered lines to rotating log files while an agent
-// follows them. Each line must be stored exactly once, no matter which processes are killed.
+// follows them. Each line must be stored exactly once, no matter which processes are killed,
+// unless an entry in the agent's loss log covers it.
 //
 // Managed agents get their inputs from documents that the cluster stores (managers.h).
 #pragma once
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -69,6 +71,8 @@ class agents {
     duration rotates_from{};  // Measured from the start of the simulation.
     std::vector<written_line> written = {};
     bool redirected = false;  // True once an operator has pointed the agent at a new cluster.
+    std::set<std::uint64_t> damaged = {};  // The lines whose blocks were damaged in the spool.
+    bool covers_damage = false;            // True if the agent's loss log accounts for them all.
   };
   static env::awaitable<void> live(std::shared_ptr<life> l);
   void start_machine(machine& m);
@@ -79,6 +83,8 @@ class agents {
   env::awaitable<void> resume_later(std::size_t i, duration wait);
   env::awaitable<void> start_later(std::size_t i, duration wait);
   env::awaitable<void> write_for_ever(std::size_t i);
+  env::awaitable<void> damage_spool_later(std::size_t i);
+  void damage_spool(machine& m);
   void write_some(machine& m, prng& random);
   std::string some_lines(machine& m, prng& random, bool owed);
   bool is_followed(machine& m);

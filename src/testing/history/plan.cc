@@ -169,6 +169,9 @@ void draw_access(plan& p) {
       p.closed && p.sites == 0 && !p.keeps && !p.erases && random.chance(1, p.standing > 0 ? 8 : 2);
 }
 
+// From this seed up to `first_closed`, agents lose lines because their spools are damaged.
+constexpr std::uint64_t first_damaging = 2'990'000;
+
 // From this seed on there are standing queries.
 constexpr std::uint64_t first_standing = 4'000'000;
 
@@ -450,6 +453,8 @@ plan draw_plan(const plan_options& o) {
   p.late = agents.chance(1, 3) || p.drops;
   if (p.drops) p.agents = std::max(p.agents, 1U);
   if (!p.drops) p.settings.reads &= ~cluster::drop_format;  // other seeds keep their histories
+  p.damages_spools = p.seed >= first_damaging && p.seed < first_closed;
+  if (p.damages_spools) p.agents = std::max(p.agents, 1U);
   p.managed = p.seed >= first_managed && p.seed < first_columns;
   if (p.managed) p.agents = static_cast<unsigned>(2 + agents.below(3));
   if (p.seed >= first_sliced) {

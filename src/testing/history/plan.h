@@ -56,6 +56,7 @@ struct plan {
   bool topics = false;              // three of them; else one
   unsigned agents = 0;              // forwarders that follow files
   bool managed = false;             // people tell them by documents which
+  bool damages_spools = false;      // If true, each agent's spool is damaged once.
   bool late = false;                // some lines are days older than their arrival
   unsigned standing = 0;            // queries that give all they find to a webhook
   bool calm = false;                // no fault may have them give anything twice
