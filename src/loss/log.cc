@@ -16,6 +16,7 @@ constexpr const char* file_name = "losses.json";
 constexpr std::uint64_t file_bytes_max = std::uint64_t{4} * 1024 * 1024;
 constexpr duration save_changes_every = std::chrono::seconds(10);
 constexpr duration log_kind_every = std::chrono::seconds(10);
+constexpr duration log_entry_every = std::chrono::minutes(10);
 constexpr std::size_t name_bytes_max = 256;
 // This limits the names and values of an entry together.
 constexpr std::size_t values_bytes_max = 1000;
@@ -212,6 +213,12 @@ void log::report(std::string_view code, event from) {
     }
     const bool continues = known != s.slots.rend() && e.last - known->e.last <= episode_gap &&
                            !is_dismissed(known->e, s.dismissals);
+    // A condition that goes on for days, such as a drop rule, must not fill the process's log.
+    if (continues) added.logged = known->logged;
+    const bool is_due = !added.logged || now - *added.logged >= log_entry_every;
+    const std::uint64_t unlogged =
+        is_due ? s.log_rates.try_emplace(e.code, log_kind_every).first->second.note(now) : 0;
+    if (unlogged > 0) added.logged = now;
     if (continues) {
       added.e = std::move(known->e);
       added.e.add(e);
@@ -222,7 +229,7 @@ void log::report(std::string_view code, event from) {
     if (is_remembered(e)) s.changed = true;
     // A flood of subjects must not cause a write every second.
     s.has_new_entry |= !continues && s.slots.size() < entries_per_kind_max;
-    return s.log_rates.try_emplace(e.code, log_kind_every).first->second.note(now);
+    return unlogged;
   });
   if (events > 0) log_entry(env_.log, e, events);
 }

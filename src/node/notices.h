@@ -1,4 +1,5 @@
-// Defines all warnings ("attention") and notes ("notes") that a node can report in /-/status.
+// Defines the warnings ("attention") and notes ("notes") that a node can report in /-/status,
+// except for those about lost or stalled lines, which are in loss/kinds.cc.
 //
 // Never change a code or its placeholder names, because the web UI uses them to translate and sort
 // messages. The English text may be reworded. Add each new code here, in tests/data/node_codes.json
@@ -82,17 +83,6 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "{n} {n|segment is|segments are} damaged. The lost lines cannot be restored from a replica, "
      "because this is the only store. The readable part is kept until it expires"},
     // Topics that are derived from labels
-    {"topic_forbidden",
-     "lines from {sender} are rejected because that sender does not have permission to write to "
-     "their topics, such as {topic}. Add the topics to the sender's line in the access file, or "
-     "stop sending them"},
-    {"too_many_topics",
-     "this node has reached its limit of {n} topics per hour, so {sender} must retry lines for new "
-     "topics such as {topic}. Derive topics from a label that has fewer distinct values"},
-    {"labels_cut",
-     "lines from {sender} ({input}) have too many labels, or labels that are too long. These "
-     "labels were dropped or shortened, so queries cannot filter by them: {labels}. Send fewer "
-     "labels, or put the values in the lines themselves"},
     {"topics_need_upgrade",
      "some nodes are too old to derive topics from labels, so they reject such lines or put them "
      "all in one topic. Upgrade these nodes: {nodes}"},
@@ -425,7 +415,6 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
 
     // For these codes, the caller supplies the whole message.
     {"not_ready", "{detail}"},
-    {"port_crowded", "{detail}"},
     {"standing_query_stuck", "{detail}"},
     {"fleet_problem", "{detail}"},
     {"local_input_failing", "{detail}"},
@@ -433,7 +422,6 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"labels_waiting", "{detail}"},
     {"old_node_excluded", "{detail}"},
     {"upgrade_incomplete", "{detail}"},
-    {"restored_with_gaps", "{detail}"},
     // Single sign-on
     {"groups_without_issuer",
      "the group: lines in the access file have no effect because single sign-on is not configured. "

@@ -116,6 +116,17 @@ TEST_CASE_METHOD(one_log, "loss log: a flood stays bounded, and keeps its total 
   CHECK(log_lines() == 2);
 }
 
+TEST_CASE_METHOD(one_log, "loss log: a condition that continues is logged every ten minutes",
+                 "[loss]") {
+  for (int i = 0; i < 100; ++i) {
+    report(env(), note, {.subject = "a"});
+    pass(15s);
+  }
+  CHECK(log_lines() == 3);
+  report(env(), note, {.subject = "b"});
+  CHECK(log_lines() == 4);
+}
+
 TEST_CASE_METHOD(one_log, "loss log: a stall becomes a problem at its threshold and then vanishes",
                  "[loss]") {
   {

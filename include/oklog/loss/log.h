@@ -69,6 +69,7 @@ class log {
     boot_time heard = {};
     boot_time until = {};
     bool silenced = false;  // True if the series was dismissed, so that it is no problem.
+    std::optional<boot_time> logged = {};
   };
   struct counters {
     counter events;
