@@ -34,6 +34,10 @@ std::vector<loss::entry> totals_by_subject(const std::vector<loss::entry>& entri
   return totals;
 }
 
+bool is_from_entry(const notice& n, const node_status& s) {
+  return std::ranges::count(s.losses, n.code, &loss::entry::code) > 0;
+}
+
 notice notice_of(const loss::entry& e, bool names_nodes) {
   const auto in_seconds = [](wall_time t) {
     return format_rfc3339(std::chrono::floor<std::chrono::seconds>(t));
@@ -69,13 +73,22 @@ void add_loss_notices(const std::vector<loss::entry>& entries, std::vector<notic
   }
 }
 
-void remove_loss_notices(node_status& s, bool even_unknown) {
-  const auto is_from_entry = [&](const notice& n) {
-    return (even_unknown || loss::find_kind(n.code) != nullptr) &&
-           std::ranges::count(s.losses, n.code, &loss::entry::code) > 0;
+void remove_loss_notices(node_status& s) {
+  const auto is_rebuilt = [&s](const notice& n) {
+    return loss::find_kind(n.code) != nullptr && is_from_entry(n, s);
   };
-  std::erase_if(s.attention, is_from_entry);
-  std::erase_if(s.notes, is_from_entry);
+  std::erase_if(s.attention, is_rebuilt);
+  std::erase_if(s.notes, is_rebuilt);
+}
+
+void remove_losses(node_status& s) {
+  std::erase_if(s.attention, [&s](const notice& n) {
+    const bool is_older =
+        n.code == "topic_forbidden" || n.code == "too_many_topics" || n.code == "port_crowded";
+    return !is_older && is_from_entry(n, s);
+  });
+  std::erase_if(s.notes, [&s](const notice& n) { return is_from_entry(n, s); });
+  s.losses.clear();
 }
 
 ordered_json loss_json(const loss::entry& e) {

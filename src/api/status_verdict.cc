@@ -212,6 +212,23 @@ std::vector<notice> merged_notices(const node_reports& all, const status_verdict
   return merged;
 }
 
+// Each node sees only its own share of a sender's requests. This returns true if another node has
+// accepted lines from a rejected sender since its last rejection, or within the last minute.
+bool delivers_elsewhere(const loss::entry& e, const node_report& reporter,
+                        const node_reports& all) {
+  if (e.code != "sender_rejected") return false;
+  const duration recent =
+      std::max<duration>(reporter.status->now - e.last, std::chrono::minutes(1));
+  const auto has_delivered = [&](const input_peer& p) {
+    return p.from == e.subject && p.last && *p.last < recent;
+  };
+  return std::ranges::any_of(all, [&](const node_report& r) {
+    return &r != &reporter && r.status && std::ranges::any_of(r.status->inputs, [&](auto& input) {
+      return std::ranges::any_of(input.peers, has_delivered);
+    });
+  });
+}
+
 // Merges the nodes' loss logs into the verdict, and returns the warnings for them. These replace
 // the nodes' own notices, each of which counts only one node's share of a loss.
 std::vector<notice> merge_losses(node_reports& all, status_verdict& v) {
@@ -219,7 +236,9 @@ std::vector<notice> merge_losses(node_reports& all, status_verdict& v) {
     if (!all[i].status) continue;
     remove_loss_notices(*all[i].status);
     for (const loss::entry& e : all[i].status->losses) {
-      v.losses.emplace_back(e).nodes = {v.nodes[i].label};
+      loss::entry& added = v.losses.emplace_back(e);
+      added.nodes = {v.nodes[i].label};
+      added.problem = e.problem && !delivers_elsewhere(e, all[i], all);
     }
   }
   v.losses = loss::merged(std::move(v.losses));

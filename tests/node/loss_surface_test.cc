@@ -82,6 +82,29 @@ const std::string dismiss_cut_labels = "/-/losses/dismiss?kind=labels_cut&subjec
 
 }  // namespace
 
+TEST_CASE("loss verdict: a rejected sender is no problem while another node accepts its lines",
+          "[node]") {
+  loss::entry e = cut_labels_entry("web");
+  e.code = "sender_rejected";
+  e.ongoing = e.problem = true;
+  const auto state_with = [&e](const std::string& sender, duration delivered_ago) {
+    api::node_status rejecting;
+    rejecting.ingest.emplace();
+    api::node_status accepting = rejecting;
+    rejecting.losses = {e};
+    api::input_peer peer;
+    peer.from = sender;
+    peer.last = delivered_ago;
+    accepting.inputs.emplace_back().peers = {peer};
+    return api::verdict_of({{.id = "a", .name = "a", .state = "alive", .status = rejecting},
+                            {.id = "b", .name = "b", .state = "alive", .status = accepting}})
+        .state;
+  };
+  CHECK(state_with("web", std::chrono::seconds(59)) == "ok");
+  CHECK(state_with("web", std::chrono::seconds(61)) == "problem");
+  CHECK(state_with("db", std::chrono::seconds(1)) == "problem");
+}
+
 TEST_CASE("loss verdict: a loss on several nodes is one note, and the verdict stays OK", "[node]") {
   const api::status_verdict v = verdict_with_losses({cut_labels_entry("web\x1b[2J")});
   CHECK(v.state == "ok");

@@ -178,6 +178,11 @@ class EditedStatus(Case):
         self.warn("disk_filling")
         self.assertRegex(self.command(self, "health", code=1), "^PROBLEM: .*because disk space is running out")
 
+    def test_health_still_fails_for_a_warning_that_is_older_than_the_loss_log(self):
+        self.status["losses"].append({**cut_labels("web"), "code": "topic_forbidden", "ongoing": True, "problem": True})
+        self.warn("topic_forbidden")
+        self.assertRegex(self.command(self, "health", code=1), "^PROBLEM: .*because lines for some topics are rejected")
+
     def test_the_list_says_that_an_older_node_has_no_loss_log(self):
         del self.status["losses"]
         self.assertIn("runs an older version", self.command(self, "status", "-losses", code=3))

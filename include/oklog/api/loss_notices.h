@@ -14,8 +14,11 @@ void add_loss_notices(const std::vector<loss::entry>& entries, std::vector<notic
                       std::vector<notice>& notes, bool names_nodes = false);
 
 // Removes the notices that add_loss_notices() made from `s.losses`.
-// Those of kinds that only a newer version knows are kept, unless `even_unknown` is set.
-void remove_loss_notices(node_status& s, bool even_unknown = false);
+// Those of kinds that only a newer version knows are kept.
+void remove_loss_notices(node_status& s);
+// Removes the loss log and its notices for a health check. The warnings that are older than the
+// loss log stay, because scripts rely on the exit code that they cause.
+void remove_losses(node_status& s);
 
 // Returns the entry as JSON, with its effect, its sentence and its remedy.
 ordered_json loss_json(const loss::entry& e);
