@@ -218,7 +218,7 @@ std::vector<loss::event> agent::failing_inputs(const std::vector<input::source_s
   std::vector<loss::event> failing;
   for (const input::source_status& s : all) {
     const bool fleet_reports_it = fleet_ && !fleet_->is_silent() && !working.contains(s.input);
-    if (s.error.empty() || !config_.losses || fleet_reports_it) continue;
+    if (s.error.empty() || s.is_loss || !config_.losses || fleet_reports_it) continue;
     if (failing.size() == loss::entries_max) break;
     failing.push_back({.subject = s.name, .values = {{"reason", s.error}}});
   }

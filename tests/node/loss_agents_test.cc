@@ -380,6 +380,18 @@ struct node_with_tokens : one_node {
 
 }  // namespace
 
+TEST_CASE("agent losses: a skipped binary file is a note and no problem", "[node]") {
+  watched_agent c;
+  c.machine.disk().plant_file(app_log, std::string("\x7f"
+                                                   "ELF\x02\x01\x01") +
+                                           std::string(4000, '\0') + "\x03>\n");
+  c.follow();
+  const api::node_status s = api::read_status(c.status_after(40s));
+  CHECK(s.attention.empty());
+  REQUIRE(s.losses.size() == 1);
+  CHECK(s.losses.front().code == "file_skipped");
+}
+
 TEST_CASE_METHOD(node_with_tokens, "agent losses: a token reports only for its own topics",
                  "[node]") {
   send_losses(web, {"a", "a", "shop", {entry("spool_full", "shop"), entry("agent_stuck", "web")}});

@@ -142,6 +142,7 @@ struct source_status {
   std::string note;             // A notice that is not an error, such as "no file matches".
   std::string input;            // The input's name in the config or the fleet. May be empty.
   bool overlap = false;         // If true, the note says that another input reads this file.
+  bool is_loss = false;         // If true, the error is about skipped lines, and nothing is stuck.
 };
 
 class input {

@@ -487,6 +487,7 @@ std::optional<source_status> file_input::impl::status_of(const followed_file& f)
   s.behind = f.passed_over ? 0 : f.behind();
   s.held_back = f.held_back;
   s.error = f.trouble.empty() ? origins_.why_it_waits(f) : f.trouble;
+  s.is_loss = f.passed_over || f.state->complete;
   return s;
 }
 
@@ -563,6 +564,7 @@ void file_input::impl::add_skipped(std::vector<source_status>& all) const {
     s.name = path;
     s.input = rules_[skipped.rule].is.name;
     (skipped.is_error ? s.error : s.note) = "skipped: " + skipped.why;
+    s.is_loss = skipped.is_copy || skipped.is_over_limit;
   }
   for (const std::size_t rule : skipped_.with_more()) {
     source_status& s = all.emplace_back();
