@@ -32,7 +32,7 @@ class AgentLosses(AgentCase):
         damage(pathlib.Path(self.where, "spool"))
         self.agent(*flags)
         oklog.until(lambda: codes_at(node.api) == ["spool_damaged"], "the node to list the loss")
-        self.assertRegex(self.agent_status(), r"(?s)^OK: .*\nNote: the agent could not read some lines from its spool")
+        self.assertRegex(self.agent_status(), r"(?s)^OK: .*\nNote: The agent could not read some lines from its spool")
         with urllib.request.urlopen(f"http://{self.agent_api}/metrics", timeout=oklog.PATIENCE) as response:
             self.assertIn(b'oklog_loss_events_total{kind="spool_damaged"} 1\n', response.read())
 
