@@ -80,6 +80,11 @@ bool is_dismissed(const entry& e, const std::vector<dismissal>& all) {
   return std::ranges::any_of(all, [&](const auto& d) { return d.covers(e) && e.last <= d.at; });
 }
 
+// `since` is the time at which the entry's current series of events began.
+bool is_silenced(const entry& e, wall_time since, const std::vector<dismissal>& all) {
+  return std::ranges::any_of(all, [&](const auto& d) { return d.covers(e) && since <= d.at; });
+}
+
 bool is_remembered(const entry& e) {
   return !e.held && kind_of(e.code).effect != effect::stalled;
 }
@@ -211,6 +216,7 @@ void log::report(std::string_view code, event from) {
       added.since = std::min(since, known->since);
       added.silenced = known->silenced;
     }
+    added.silenced |= is_silenced(e, e.last - (now - added.since), s.dismissals);
     const bool continues = known != s.slots.rend() && e.last - known->e.last <= episode_gap &&
                            !is_dismissed(known->e, s.dismissals);
     // A condition that goes on for days, such as a drop rule, must not fill the process's log.
@@ -259,9 +265,7 @@ void log::accept(const std::string& agent, const std::string& host, std::vector<
       e.lasted = std::min(e.lasted, env_.clock.now().time_since_epoch());
       limit_size(e);
       slot added{e, now - e.lasted, now, e.ongoing ? now + 3 * agents_repeat_every : boot_time{}};
-      added.silenced = std::ranges::any_of(s.dismissals, [&](const dismissal& d) {
-        return d.covers(e) && env_.clock.now() - e.lasted <= d.at;
-      });
+      added.silenced = is_silenced(e, env_.clock.now() - e.lasted, s.dismissals);
       const auto known = std::ranges::find_if(s.slots, [&](const slot& one) {
         return std::tie(one.e.code, one.e.agent, one.e.subject, one.e.overflow) ==
                    std::tie(e.code, e.agent, e.subject, e.overflow) &&
@@ -281,7 +285,7 @@ void log::set_dismissals(std::vector<dismissal> all) {
   state_.with([&](state& s) {
     for (slot& one : s.slots) {
       const wall_time since = env_.clock.now() - (env_.clock.boot() - one.since);
-      for (const dismissal& d : all) one.silenced |= d.covers(one.e) && since <= d.at;
+      one.silenced |= is_silenced(one.e, since, all);
     }
     s.dismissals = std::move(all);
   });

@@ -182,6 +182,15 @@ TEST_CASE_METHOD(one_log, "loss log: a dismissal ends a problem until its cause 
   CHECK(only_entry().problem);
 }
 
+TEST_CASE_METHOD(one_log,
+                 "loss log: a dismissal applies to an older problem that is reported later",
+                 "[loss]") {
+  losses->set_dismissals({{"", "", host.env().clock.now()}});
+  pass(1min);
+  report(env(), "input_failing", {.subject = "a", .lasted = 2min});
+  CHECK(!only_entry().problem);
+}
+
 TEST_CASE_METHOD(one_log, "loss log: an agent's totals replace its earlier ones", "[loss]") {
   entry foreign = agents_entry("b", 1);
   foreign.code = "labels_cut";
