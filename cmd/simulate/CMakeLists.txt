@@ -38,6 +38,8 @@ endforeach()
 # The long tier continues each range for as many histories as fit into --minutes, and prints how many those were.
 oklog_histories(histories      full 60  --seed 1 --count 60 --seconds 60)
 oklog_histories(histories.more long 300 --seed 61 --count 940 --seconds 60 --minutes 5)
+oklog_histories(losses         full 10  --seed 2990001 --count 8 --nodes 3 --seconds 60)
+set_tests_properties(cluster.losses PROPERTIES PASS_REGULAR_EXPRESSION "agents reported as lost" FAIL_REGULAR_EXPRESSION FAILED)
 oklog_histories(closed         full 30  --seed 3000001 --count 40 --seconds 60)
 oklog_histories(standing       full 30  --seed 4000001 --count 40 --seconds 60)
 oklog_histories(fleet          full 25  --seed 5000013 --count 12 --nodes 3 --seconds 30)

@@ -34,6 +34,7 @@ constexpr std::uint64_t outcome::*counters[] = {&outcome::hash,
                                                 &outcome::columnar_blocks,
                                                 &outcome::drop_histories,
                                                 &outcome::lines_dropped,
+                                                &outcome::lines_reported_lost,
                                                 &outcome::service_histories,
                                                 &outcome::service_files,
                                                 &outcome::overlapping_files};
@@ -178,6 +179,9 @@ void totals::print(double real) const {
     std::printf("  columnar blocks on the disks: %" PRIu64 "\n", s.columnar_blocks);
   }
   if (s.drop_histories > 0) std::printf("  lines dropped by rules: %" PRIu64 "\n", s.lines_dropped);
+  if (s.lines_reported_lost > 0) {
+    std::printf("  lines that agents reported as lost: %" PRIu64 "\n", s.lines_reported_lost);
+  }
   if (s.service_histories > 0) {
     std::printf("  files by service: %" PRIu64 "; with overlapping blocks: %" PRIu64 "\n",
                 s.service_files, s.overlapping_files);

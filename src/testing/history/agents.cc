@@ -153,13 +153,15 @@ void agents::start() {
 }
 
 // The agent is cut off first, so that its spool has the only copy of some lines that it has read.
+// It is also restarted, because an open connection would still deliver those lines later.
 env::awaitable<void> agents::damage_spool_later(std::size_t i) {
   machine& m = machines_[i];
   co_await world_.loop().sleep(plan_.trouble / 3);
   for (std::size_t n = 0; n < nodes_.size(); ++n) {
     world_.net().clog(m.host->name(), nodes_.host(n).name(), cut_off_for);
   }
-  co_await world_.loop().sleep(cut_off_for);
+  die(i, false, 1s);
+  co_await world_.loop().sleep(cut_off_for - 1s);
   const bool stopped = co_await env::is_cancelled();
   if (stopped || healed_ || !m.host->alive()) co_return;
   die(i, false, 1s);
@@ -334,7 +336,8 @@ env::awaitable<void> agents::look_for_ever(duration every) {
     if (!found.empty()) why_not_ = std::move(found);
   }
   for (const machine& m : machines_) {
-    if (m.covers_damage) std::erase_if(lines_, [&m](auto n) { return m.damaged.contains(n); });
+    if (!m.covers_damage) continue;
+    reported_lost_ += std::erase_if(lines_, [&m](auto n) { return m.damaged.contains(n); });
   }
   for (const std::uint64_t n : lines_) book_.kept(n, promise::on_disk, world_.elapsed());
   why_not_.clear();

@@ -54,6 +54,8 @@ class agents {
   env::awaitable<void> look_for_ever(duration every);
   bool all_sent() const { return why_not_.empty(); }
   const std::string& why_not() const { return why_not_; }
+  // Returns the number of lines that need not be stored, because a loss log covers them.
+  std::uint64_t reported_lost() const { return reported_lost_; }
   // Stops all agents. Returns false if any of them fails to stop.
   bool stop_all();
 
@@ -102,6 +104,7 @@ class agents {
   bool healed_ = false;
   env::task_group living_;
   env::task_group tasks_;
+  std::uint64_t reported_lost_ = 0;
 };
 
 }  // namespace oklog::history

@@ -469,6 +469,7 @@ outcome history::summary() {
   out_.overlapping_files = disks_.overlapping_files();
   out_.drop_histories = plan_.drops ? 1 : 0;
   out_.lines_dropped = book_.dropped_lines();
+  out_.lines_reported_lost = agents_.reported_lost();
   out_.keeping.histories = plan_.keeps ? 1 : 0;
   out_.erasing.histories = plan_.erases ? 1 : 0;
   out_.keeping.searched = a.from_bucket;

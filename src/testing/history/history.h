@@ -77,6 +77,7 @@ struct outcome {
   std::uint64_t overlapping_files = 0;  // of these: blocks of one topic overlap in time
   std::uint64_t drop_histories = 0;
   std::uint64_t lines_dropped = 0;
+  std::uint64_t lines_reported_lost = 0;
   keeping_figures keeping;
   erasing_figures erasing;
   std::map<fault, std::uint64_t> faults;
