@@ -19,10 +19,10 @@ namespace {
 using namespace std::chrono_literals;
 using entry_list = std::vector<loss::entry>;
 
-const std::string private_line = std::string(private_word) + "\n";
-const std::string app_log = "/var/log/app.log";
+const std::string agents_line = std::string(private_word) + "\n";
+const std::string agents_log = "/var/log/app.log";
 
-// Runs nodes and one agent, which follows `app_log` or reads standard input.
+// Runs nodes and one agent, which follows `agents_log` or reads standard input.
 struct watched_agent : whole_nodes {
   explicit watched_agent(std::size_t nodes = 1) : whole_nodes(nodes) {
     start_all();
@@ -30,14 +30,14 @@ struct watched_agent : whole_nodes {
     how.topic = "web";
     how.spool = "/state";
     how.targets = {{"n0", 7652}};
-    machine.disk().plant_file(app_log, "");
+    machine.disk().plant_file(agents_log, "");
   }
   ~watched_agent() { (void)stop_agent(); }
 
   void follow() {
     node::forward_config own = how;
     input::file_rule rule;
-    rule.paths = {app_log};
+    rule.paths = {agents_log};
     std::vector<std::unique_ptr<input::input>> inputs;
     inputs.push_back(std::make_unique<input::file_input>(node::with_loss_log(machine.env(), own),
                                                          std::vector{rule}));
@@ -103,7 +103,7 @@ struct old_agent : session_peer {
 std::string noisy_lines(prng& random, int count) {
   std::string text;
   for (int i = 0; i < count; ++i) {
-    text.append(std::to_string(random.next())).append(" ").append(private_line);
+    text.append(std::to_string(random.next())).append(" ").append(agents_line);
   }
   return text;
 }
@@ -120,13 +120,13 @@ void overflow_spool(watched_agent& c) {
 }
 
 awaitable<result<>> reject_push(http::responder* out) {
-  co_return co_await out->send(400, private_line);
+  co_return co_await out->send(400, agents_line);
 }
 
 const loss_scenario unreadable_file("input_failing", [] {
   watched_agent c;
-  c.machine.disk().plant_file(app_log, private_line);
-  c.machine.disk().set_unreadable(app_log);
+  c.machine.disk().plant_file(agents_log, agents_line);
+  c.machine.disk().set_unreadable(agents_log);
   c.follow();
   return c.status_after(40s);
 });
@@ -135,7 +135,7 @@ const loss_scenario full_disk("spool_unwritable", [] {
   watched_agent c;
   c.pipe("first\n");
   c.machine.disk().set_capacity(c.machine.disk().used());
-  c.type(private_line);
+  c.type(agents_line);
   return c.status_after(35s);
 });
 
@@ -169,7 +169,7 @@ const loss_scenario rejected_block("lines_set_aside", [] {
   c.how.targets = {{"picky", 7652}};
   c.pipe("");
   c.type("");
-  c.type(private_line);
+  c.type(agents_line);
   (void)c.stop_agent();
   c.how.targets = {{"n0", 7652}};
   c.follow();
@@ -185,7 +185,7 @@ const loss_scenario overflowing_spool("spool_full", [] {
 const loss_scenario flipped_bit("spool_damaged", [] {
   watched_agent c;
   c.how.targets = {{"nowhere", 7652}};
-  c.pipe(private_line);
+  c.pipe(agents_line);
   c.type("second\n");
   (void)c.stop_agent();
   for (const std::string& path : c.machine.disk().files()) {
@@ -201,7 +201,7 @@ const loss_scenario stopped_with_full_disk("lines_undelivered", [] {
   watched_agent c;
   c.pipe("first\n");
   c.machine.disk().set_capacity(c.machine.disk().used());
-  c.type(private_line);
+  c.type(agents_line);
   CHECK(c.stop_agent() == 1);
   return c.status_after(0s);
 });
@@ -221,7 +221,7 @@ const loss_scenario rejecting_output("agent_output_rejected", [] {
   env::task_group serving(c.world.loop());
   serving.spawn(server.run());
   c.how.output = "loki://loki:3100";
-  c.pipe(private_line);
+  c.pipe(agents_line);
   CHECK(c.stop_agent() == 1);
   serving.stop();
   c.world.run_until([&serving] { return serving.size() == 0; }, 1min);
@@ -235,7 +235,7 @@ const loss_scenario expired_line("agent_redated", [] {
   c.world.run_for(10s);
   c.how.dates.emplace();
   c.pipe("first\n");
-  c.type(format_rfc3339(c.machine.env().clock.now() - 30 * 24h) + " " + private_line);
+  c.type(format_rfc3339(c.machine.env().clock.now() - 30 * 24h) + " " + agents_line);
   return c.status_after(5s);
 });
 
@@ -245,11 +245,11 @@ TEST_CASE("agent losses: restarts of a healthy agent and a missing file cause no
   watched_agent c;
   for (int life = 0; life < 2; ++life) {
     c.follow();
-    REQUIRE((*c.machine.disk().open_append(app_log))->append("hello\n"));
+    REQUIRE((*c.machine.disk().open_append(agents_log))->append("hello\n"));
     c.world.run_for(2s);
     CHECK(c.stop_agent() == 0);
   }
-  REQUIRE(c.machine.disk().remove(app_log));
+  REQUIRE(c.machine.disk().remove(agents_log));
   c.follow();
   c.world.run_for(1min);
   CHECK(c.stop_agent() == 0);
@@ -287,7 +287,7 @@ TEST_CASE("agent losses: a full disk is one problem, which ends when the disk ha
   watched_agent c;
   c.follow();
   c.machine.disk().fail_syncs(true);
-  REQUIRE((*c.machine.disk().open_append(app_log))->append("hello\n"));
+  REQUIRE((*c.machine.disk().open_append(agents_log))->append("hello\n"));
   c.world.run_for(25s);
   CHECK_FALSE(c.losses().at(0).problem);
   c.world.run_for(6min);
@@ -303,8 +303,8 @@ TEST_CASE("agent losses: a full disk is one problem, which ends when the disk ha
 
 TEST_CASE("agent losses: a clean exit ends the agent's problems", "[node]") {
   watched_agent c;
-  c.machine.disk().plant_file(app_log, private_line);
-  c.machine.disk().set_unreadable(app_log);
+  c.machine.disk().plant_file(agents_log, agents_line);
+  c.machine.disk().set_unreadable(agents_log);
   c.follow();
   c.world.run_for(40s);
   CHECK(c.losses().at(0).problem);
@@ -382,9 +382,9 @@ struct node_with_tokens : one_node {
 
 TEST_CASE("agent losses: a skipped binary file is a note and no problem", "[node]") {
   watched_agent c;
-  c.machine.disk().plant_file(app_log, std::string("\x7f"
-                                                   "ELF\x02\x01\x01") +
-                                           std::string(4000, '\0') + "\x03>\n");
+  c.machine.disk().plant_file(agents_log, std::string("\x7f"
+                                                      "ELF\x02\x01\x01") +
+                                              std::string(4000, '\0') + "\x03>\n");
   c.follow();
   const api::node_status s = api::read_status(c.status_after(40s));
   CHECK(s.attention.empty());
