@@ -192,7 +192,9 @@ bool is_ambiguous_date(std::string_view text) {
 
 std::uint64_t entry_time(std::string_view text, delivery& to) {
   const auto ns = parse_stated_time(text);
-  if (!ns && is_ambiguous_date(text)) to.count_ambiguous_date();
+  // Senders use these values to ask for the arrival time.
+  const bool is_omitted = text.empty() || text == "0" || text == "null" || text == "-";
+  if (!ns && !is_omitted) to.count_ambiguous_date();
   return ns.value_or(0);
 }
 

@@ -71,7 +71,7 @@ class stated_date {
 std::optional<std::uint64_t> parse_stated_time(std::string_view text);
 // Returns true for a date such as 03/04/2026, in which either number may be the month.
 bool is_ambiguous_date(std::string_view text);
-// Works like parse_stated_time(), but returns 0 on failure and counts ambiguous dates in `to`.
+// Works like parse_stated_time(), but returns 0 on failure and counts that failure in `to`.
 std::uint64_t entry_time(std::string_view text, delivery& to);
 
 }  // namespace oklog::intake

@@ -49,10 +49,10 @@ constexpr auto kind_table = std::to_array<kind>({
      "the node replaced the timestamps of {lines} from {sender} ({input}) with the arrival time, "
      "because they were too old or more than five minutes in the future",
      "Check the sender's clock and time zone, and the retention period"},
-    {"dates_ambiguous", altered, origin::node,
+    {"timestamps_invalid", altered, origin::node,
      "the node used the arrival time as the timestamp of {lines} from {sender} ({input}), because "
-     "a date such as 03/04/2026 is ambiguous",
-     "Write the year first, as in 2026-12-21T14:03:01Z"},
+     "the sender's timestamp was invalid, or was an ambiguous date such as 03/04/2026",
+     "Send Unix times, or write the year first, as in 2026-12-21T14:03:01Z"},
     {"lines_split", altered, origin::node,
      "the node split {lines} from {sender} ({input}) that exceeded the length limit, so a search "
      "cannot match text that spans two pieces",
@@ -176,12 +176,12 @@ constexpr auto kind_table = std::to_array<kind>({
      "Check the clock and time zone of the program that wrote them, or keep the topic for longer"},
 
     // The inputs of agents
-    {"input_failing", stalled, origin::agent, "the input {subject} is not being read: {reason}",
-     "Fix the cause on that machine, and the agent will continue where it stopped", 30s,
+    {"input_failing", stalled, origin::agent, "{subject} is paused or unreadable: {reason}",
+     "Fix the cause, and the agent will continue where it stopped", 30s,
      "an agent cannot read an input"},
     {"file_deleted", lost, origin::agent,
-     "a file of {subject} was deleted or truncated before the agent had read its last {bytes} "
-     "bytes",
+     "{subject} or one of its rotated files was deleted or truncated before the agent had read its "
+     "last {bytes} bytes",
      "Keep rotated files for longer, and check whether a rate limit or a full spool delays the "
      "agent"},
     {"file_replaced", lost, origin::agent,

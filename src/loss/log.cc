@@ -17,6 +17,7 @@ constexpr std::uint64_t file_bytes_max = std::uint64_t{4} * 1024 * 1024;
 constexpr duration save_changes_every = std::chrono::seconds(10);
 constexpr duration log_kind_every = std::chrono::seconds(10);
 constexpr duration log_entry_every = std::chrono::minutes(10);
+constexpr duration dismissal_delay = std::chrono::seconds(10);
 constexpr std::size_t name_bytes_max = 256;
 // This limits the names and values of an entry together.
 constexpr std::size_t values_bytes_max = 1000;
@@ -286,6 +287,17 @@ void log::set_dismissals(std::vector<dismissal> all) {
     for (slot& one : s.slots) {
       const wall_time since = env_.clock.now() - (env_.clock.boot() - one.since);
       one.silenced |= is_silenced(one.e, since, all);
+      // An event that came while the dismissal was on its way must not keep the earlier ones
+      // listed.
+      const auto is_just_after = [&e = one.e](const dismissal& d) {
+        return d.covers(e) && e.began <= d.at && d.at < e.last && e.last - d.at < dismissal_delay;
+      };
+      if (one.e.agent.empty() && std::ranges::any_of(all, is_just_after)) {
+        one.e.from = one.e.to = one.e.began = one.e.last;
+        one.e.lines = 0;
+        one.e.times = 1;
+        one.e.uncounted = s.changed = true;
+      }
     }
     s.dismissals = std::move(all);
   });

@@ -191,6 +191,18 @@ TEST_CASE_METHOD(one_log,
   CHECK(!only_entry().problem);
 }
 
+TEST_CASE_METHOD(one_log, "loss log: a dismissal that arrives after another event still applies",
+                 "[loss]") {
+  report(env(), note, {.subject = "a", .lines = 4000});
+  pass(1min);
+  const wall_time dismissed_at = host.env().clock.now();
+  pass(1s);
+  report(env(), note, {.subject = "a", .lines = 1});
+  losses->set_dismissals({{"", "", dismissed_at}});
+  CHECK(only_entry().began > dismissed_at);
+  CHECK(values_of(only_entry()).at("lines") == "some lines");
+}
+
 TEST_CASE_METHOD(one_log, "loss log: an agent's totals replace its earlier ones", "[loss]") {
   entry foreign = agents_entry("b", 1);
   foreign.code = "labels_cut";

@@ -171,7 +171,7 @@ const loss_scenario wrong_clock = on_a_node("timestamps_replaced", 2, [](receivi
                "2001-01-01T00:00:00Z s3cr3t\n2090-01-01T00:00:00Z s3cr3t\n") == 200);
 });
 
-const loss_scenario unclear_date = on_a_node("dates_ambiguous", 1, [](receiving_node& n) {
+const loss_scenario unclear_date = on_a_node("timestamps_invalid", 1, [](receiving_node& n) {
   REQUIRE(n.start());
   CHECK(n.post("/ingest/lines?time=line", "03/04/2026 14:03:01 s3cr3t\n") == 200);
 });
@@ -235,6 +235,14 @@ const loss_scenario busy_admin = on_a_node("audit_dropped", 5, [](receiving_node
 });
 
 }  // namespace
+
+TEST_CASE_METHOD(receiving_node,
+                 "senders: a token that is retried too often is still called invalid", "[node]") {
+  start_with_shop();
+  for (int i = 0; i < 100; ++i) push(stranger);
+  REQUIRE(push(stranger) == 429);
+  CHECK(entries().at(0).values.at("reason") == "the token is invalid, expired or revoked");
+}
 
 TEST_CASE_METHOD(receiving_node, "senders: a revoked token is known by its name after a restart",
                  "[node]") {

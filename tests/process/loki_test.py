@@ -103,7 +103,12 @@ class Requests(elastic_test.Node):
         values = [[str(now_ns() + offset), "tea"] for offset in (-year, 0, year)]
         self.assertEqual(self.push_values(*values), (204, b""))
         self.assertEqual(self.n.lines("-c", "tea"), b"3\n")
-        oklog.until(lambda: 'in the future" input=loki sender=127.0.0.1 lines=2' in self.n.log(), "the warning")
+        oklog.until(lambda: "replaced the timestamps of 2 lines from 127.0.0.1 (loki)" in self.n.log(), "the warning")
+
+    def test_the_status_counts_timestamps_that_are_invalid_but_not_those_that_are_omitted(self) -> None:
+        self.assertEqual(self.push_values(["abc", "tea 1"], ["-5", "tea 2"], ["0", "tea 3"]), (204, b""))
+        losses = json.loads(self.n.get("/-/status")[2])["losses"]
+        self.assertEqual([(entry["code"], entry["lines"]) for entry in losses], [("timestamps_invalid", 2)])
 
     def test_json_pushes_store_the_valid_entries_and_report_the_invalid_ones(self) -> None:
         values = [[str(now_ns()), "number 1"], ["soon"], [str(now_ns()), "number 2", {"a": "b"}]]

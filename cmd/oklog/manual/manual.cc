@@ -96,6 +96,9 @@ std::string loss_kinds_markdown() {
     std::string when = k.problem_after ? "at once" : "never";
     if (k.problem_after > duration::zero())
       when = "after " + format_long_duration(*k.problem_after);
+    if (k.ends_after != loss::kind{}.ends_after) {
+      when += ", until " + format_long_duration(k.ends_after) + " after the last event";
+    }
     for (const std::string& cell : {code(k.code), std::string(name(k.effect)), when,
                                     template_markdown(k.sentence), template_markdown(k.remedy)}) {
       out.append("| ").append(cell).append(" ");

@@ -119,7 +119,8 @@ std::vector<std::string> agent_attention(const ordered_json& status) {
   }
   if (std::string wait = agent_text(s, "warning"); !wait.empty()) all.push_back(std::move(wait));
   if (const auto n = count_in(s, "blocks_set_aside"); n > 0) {
-    all.push_back(count_text(n) + " blocks were rejected by the ingesters and will be retried");
+    all.push_back(count_text(n) + (n == 1 ? " block was" : " blocks were") +
+                  " rejected by the ingesters and will be retried");
   }
   if (const auto n = count_in(s, "dropped"); n > 0) {
     all.push_back(count_text(n) + " lines were dropped because the spool was full");

@@ -26,9 +26,13 @@ std::string loss_text(const loss::entry& e) {
   std::string nodes;
   for (const std::string& node : e.nodes) nodes.append(nodes.empty() ? "" : ", ").append(node);
   const std::string lasted = age_text(e.lasted / std::chrono::seconds(1));
-  const std::string state = e.ongoing ? "ongoing for " + lasted : "ended";
-  const std::string events = e.times > 1 ? " in " + with_commas(e.times) + " events" : "";
-  const bool has_count = e.lines > 0 || e.times > 1;
+  std::string state = e.ongoing ? "ongoing for " + lasted : "ended";
+  // After a single event, it is not yet known whether more will follow.
+  if (e.ongoing && !e.held && e.lasted < std::chrono::seconds(1)) state = "recent";
+  // Every node may hold the same condition, which does not make it several events.
+  const bool repeats = e.times > 1 && !e.held;
+  const std::string events = repeats ? " in " + with_commas(e.times) + " events" : "";
+  const bool has_count = e.lines > 0 || repeats;
   return printable(e.code) + (e.problem ? " (PROBLEM, " : " (") + state + ")\n" +
          loss_field("  Time:     ", in_seconds(e.from) + " to " + in_seconds(e.to)) +
          loss_field("  Affected: ", has_count ? loss::values_of(e)["lines"] + events : "") +

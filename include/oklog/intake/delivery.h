@@ -109,7 +109,7 @@ class delivery {
   void refuse(std::string why);
   // Counts an entry without content, such as an empty line. Such an entry is not an error.
   void skip() { ++entries_; }
-  // Counts an entry that gets its arrival time because its date, such as 03/04/2026, is ambiguous.
+  // Counts an entry that gets its arrival time because its date is invalid or ambiguous.
   void count_ambiguous_date() { ++ambiguous_dates_; }
   // Records that a label was dropped or shortened because of the limits in labels.h.
   void note_cut_label(std::string_view name);

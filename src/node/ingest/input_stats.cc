@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/access/refusals.h"
 #include "oklog/loss/report.h"
 #include "oklog/query/terminal.h"
 
@@ -108,6 +109,8 @@ void input_stats::note(std::string_view input, const sender_id& from, std::uint6
 
 void input_stats::note_refused(std::string_view input, const sender_id& from, std::string_view why,
                                rejection how, std::uint64_t lines) {
+  // A sender that keeps retrying is told to wait, but the operator must fix its token.
+  if (why == denied::too_many_attempts.sentence) why = "the token is invalid, expired or revoked";
   known_.note_rejection(input, from, why, how, lines);
   const std::uint64_t entries = std::max<std::uint64_t>(lines, 1);
   auto& in = of(input);
