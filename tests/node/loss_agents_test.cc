@@ -249,7 +249,12 @@ TEST_CASE("agent losses: restarts of a healthy agent and a missing file cause no
     c.world.run_for(2s);
     CHECK(c.stop_agent() == 0);
   }
+  // A file that vanishes while the agent is stopped may have had unread lines, but this one did
+  // not.
+  c.follow();
   REQUIRE(c.machine.disk().remove(agents_log));
+  c.world.run_for(1min);
+  CHECK(c.stop_agent() == 0);
   c.follow();
   c.world.run_for(1min);
   CHECK(c.stop_agent() == 0);
@@ -382,9 +387,7 @@ struct node_with_tokens : one_node {
 
 TEST_CASE("agent losses: a skipped binary file is a note and no problem", "[node]") {
   watched_agent c;
-  c.machine.disk().plant_file(agents_log, std::string("\x7f"
-                                                      "ELF\x02\x01\x01") +
-                                              std::string(4000, '\0') + "\x03>\n");
+  c.machine.disk().plant_file(agents_log, agents_line + std::string("a\0b\0c\0", 6));
   c.follow();
   const api::node_status s = api::read_status(c.status_after(40s));
   CHECK(s.attention.empty());

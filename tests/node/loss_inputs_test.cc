@@ -237,7 +237,8 @@ const loss_scenario deleted("file_deleted", [] {
   m.world.run_for(20s);
   m.follow();  // A restart does not report the file again.
   return m.status_with(
-      "/var/log/app.log was deleted or truncated before the agent had read its "
+      "/var/log/app.log or one of its rotated files was deleted or truncated before the agent had "
+      "read its "
       "last 10 bytes");
 });
 

@@ -78,6 +78,18 @@ struct followed_log : whole_nodes {
     REQUIRE(it != all.end());
     return age_of(*it);
   }
+  // Adds up the agent's warnings about lines that were older than the retention period.
+  int redated_lines() const {
+    constexpr std::string_view before = "the agent gave ";
+    int lines = 0;
+    for (const sim::log_line& l : machine.log()) {
+      if (l.text.find("kind=file_redated") == l.text.npos) continue;
+      std::string number = l.text.substr(l.text.find(before) + before.size());
+      std::erase(number, ',');
+      lines += std::stoi(number);
+    }
+    return lines;
+  }
   bool agent_logged(std::string_view first, std::string_view second) const {
     return std::ranges::any_of(machine.log(), [&](const sim::log_line& l) {
       return l.text.find(first) != l.text.npos && l.text.find(second) != l.text.npos;
@@ -115,7 +127,7 @@ TEST_CASE_METHOD(
   REQUIRE((stored_texts() == wanted));
   CHECK(age_of(stored().front()) == age_of("first kept"));
   CHECK(std::chrono::round<std::chrono::minutes>(age_of("first kept")) == 2 * whole_day);
-  CHECK(agent_logged("older than the retention period", "lines=" + std::to_string(count)));
+  CHECK(redated_lines() == count);
 }
 
 TEST_CASE_METHOD(followed_log,

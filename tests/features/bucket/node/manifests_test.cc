@@ -223,7 +223,8 @@ TEST_CASE("B8: the daily listing of the bucket detects that an object has been m
   CHECK(c.says(0, "1 object in the bucket is damaged"));
   CHECK(nlohmann::json::parse(c.get(0, "/-/bucket"))["losses"]["damaged"]["count"] == 1);
   CHECK(c.post(0, "/-/bucket/accept-loss") == 200);
-  CHECK_FALSE(c.says(0, "damaged"));
+  CHECK(nlohmann::json::parse(c.get(0, "/-/status"))["attention"].empty());
+  CHECK(c.says(0, "damaged objects was accepted"));
   CHECK(c.soon_answers("10 full"));
 }
 

@@ -187,7 +187,7 @@ TEST_CASE(
   CHECK(lines_found(c, 0, "") == 10);  // The ingester has discarded the expired lines.
   const std::string counted = "oklog_store_too_old_records_total";
   CHECK(std::stoi(c.metric(0, counted)) + std::stoi(c.metric(1, counted)) == 7);
-  CHECK((c.logged(0, "older than their topic") || c.logged(1, "older than their topic")));
+  CHECK((c.logged(0, "kind=lines_too_old") || c.logged(1, "kind=lines_too_old")));
 
   // The rule and the retention cutoffs survive a restart of all nodes.
   for (const std::size_t i : {0U, 1U, 2U}) c.kill(i);
