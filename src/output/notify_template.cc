@@ -124,10 +124,17 @@ std::string escaped_for_body(body_format format, const std::string& value) {
     return quoted.substr(1, quoted.size() - 2);
   }
   if (format == body_format::text) return with_replacements(value);
-  // XML allows no control characters, even as references.
+  // XML allows neither control characters nor U+FFFE and U+FFFF, even as references.
   std::string text = replace_each(printable_text(value), "&", "&amp;");
+  text = replace_each(std::move(text), "\xef\xbf\xbe", "\\u{fffe}");
+  text = replace_each(std::move(text), "\xef\xbf\xbf", "\\u{ffff}");
   text = replace_each(replace_each(std::move(text), "<", "&lt;"), ">", "&gt;");
   return replace_each(replace_each(std::move(text), "\"", "&quot;"), "'", "&#39;");
+}
+
+bool ends_in_xml_comment(std::string_view body) {
+  const std::size_t open = body.rfind("<!--");
+  return open != body.npos && body.find("-->", open) == body.npos;
 }
 
 bool starts_with_bracket(std::string_view text) {
@@ -188,6 +195,7 @@ body_format template_format(const std::string& text, const settings& how) {
     return body_format::json;
   }
   if (type == "application/x-www-form-urlencoded") return body_format::form;
+  if (type.empty() && trim_left(text).starts_with("<?xml")) return body_format::markup;
   return type.ends_with("xml") || type == "text/html" ? body_format::markup : body_format::text;
 }
 
@@ -206,7 +214,14 @@ std::string fill_template(const std::string& text, body_format format, const not
   const auto parts = parse_template(text);
   std::string body;
   for (const template_part& part : parts.value()) {
-    body += part.is_literal() ? std::string(part.text) : escaped_for_body(format, part.value(n));
+    if (part.is_literal()) {
+      body += part.text;
+      continue;
+    }
+    const std::string value = escaped_for_body(format, part.value(n));
+    // A comment must not contain "--".
+    const bool in_comment = format == body_format::markup && ends_in_xml_comment(body);
+    body += in_comment ? replace_each(value, "-", "&#45;") : value;
   }
   // Remove the final newline that editors add, because it would become part of a form's last value.
   return format == body_format::form ? std::string(trim_right(body)) : body;

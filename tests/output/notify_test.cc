@@ -383,6 +383,19 @@ TEST_CASE(
   CHECK(labels_for(s, "alertname", "x") == json{{"alertname", "oom"}, {"exported_alertname", "x"}});
 }
 
+TEST_CASE("notify: an XML template is well-formed whatever a value contains", "[output]") {
+  notice n = some_notice();
+  n.fields["v"] = "\xef\xbf\xbe\xef\xbf\xbf\x01\xed\xa0\x80]]>--";
+  const std::string escaped = R"(\u{fffe}\u{ffff}\x01\xed\xa0\x80]]&gt;--)";
+  CHECK(filled("<a>{{field.v}}{{until}}</a>", "application/xml", n) == "<a>" + escaped + "</a>");
+  const std::string declaration = "<?xml version='1.0'?>";
+  CHECK(filled(declaration + "<a>{{field.v}}</a>", "", n) ==
+        declaration + "<a>" + escaped + "</a>");
+  n.value = "a--b-";
+  CHECK(filled("<!--{{value}}--><a>{{value}}</a>", "text/xml", n) ==
+        "<!--a&#45;&#45;b&#45;--><a>a--b-</a>");
+}
+
 TEST_CASE("notify: template values are escaped according to the format of the request body",
           "[output]") {
   notice n = some_notice();
