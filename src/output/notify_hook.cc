@@ -15,12 +15,12 @@
 namespace oklog::output {
 namespace {
 
-enum class chat { other, slack, google, discord, workflow };
+enum class chat { none, other, slack, google, discord, workflow };
 
 // Limits that a service specifies in characters are applied to bytes, which errs on the safe side.
 struct chat_service {
   std::string_view domain;
-  chat style = chat::other;
+  chat style = chat::none;
   std::size_t bytes_max = std::numeric_limits<std::size_t>::max();
   bool limits_body = false;  // If false, the limit applies to each string in the body.
 };
@@ -31,7 +31,7 @@ constexpr std::array chat_services{
     chat_service{"discord.com", chat::discord, 2000},
     chat_service{"discordapp.com", chat::discord, 2000},
     chat_service{"api.telegram.org", chat::other, 4096},
-    chat_service{"ntfy.sh", chat::other, 4096, true},
+    chat_service{"ntfy.sh", chat::none, 4096, true},
     chat_service{"logic.azure.com", chat::workflow, teams_body_bytes_max, true},
     chat_service{"api.powerplatform.com", chat::workflow, teams_body_bytes_max, true},
 };
@@ -68,7 +68,7 @@ std::string for_slack(std::string text) {
 
 ordered_json all_parts(const notice& n) {
   ordered_json j;
-  j["text"] = full_text(n);
+  j["text"] = without_mentions(full_text(n));
   j["name"] = notice_name(n);
   j["state"] = n.fires ? "firing" : "resolved";
   if (n.test) j["test"] = true;
@@ -95,10 +95,10 @@ ordered_json all_parts(const notice& n) {
 
 std::string usual_body(const chat_service& to, const notice& whole) {
   const auto text = [&to](const notice& n) {
-    return to.style == chat::slack ? for_slack(full_text(n)) : full_text(n);
+    return without_mentions(to.style == chat::slack ? for_slack(full_text(n)) : full_text(n));
   };
-  const auto body = [&to](const notice& n) {
-    if (to.style == chat::google) return json_text(ordered_json{{"text", full_text(n)}});
+  const auto body = [&to, &text](const notice& n) {
+    if (to.style == chat::google) return json_text(ordered_json{{"text", text(n)}});
     ordered_json j = all_parts(n);
     // Workflows unrelated to Teams have similar URLs, so send the usual fields as well as the card.
     if (to.style == chat::workflow) j.update(teams_message(n));
@@ -140,13 +140,14 @@ class hook final : public http_notifier {
 
 std::string hook::body_of(const notice& whole) const {
   if (template_.empty()) return usual_body(service_, whole);
-  const auto fits = [this](const notice& n) {
-    const std::string body = fill_template(template_, format_, n);
+  const bool to_chat = service_.style != chat::none;
+  const auto fits = [this, to_chat](const notice& n) {
+    const std::string body = fill_template(template_, format_, n, to_chat);
     if (body.size() <= service_.bytes_max) return true;
     if (service_.limits_body || format_ != body_format::json) return false;
     return longest_json_string(parse_json(body)) <= service_.bytes_max;
   };
-  return fill_template(template_, format_, shortened_until(whole, fits));
+  return fill_template(template_, format_, shortened_until(whole, fits), to_chat);
 }
 
 http::header_list hook::headers_of(const notice& n) const {

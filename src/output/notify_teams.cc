@@ -17,7 +17,7 @@ ordered_json card_paragraph(std::string_view line, ordered_json style) {
   for (const char c : line.substr(0, line.size() - rest.size())) {
     text += c == '\t' ? "\u00a0\u00a0\u00a0\u00a0" : "\u00a0";
   }
-  text += replace_each(std::string(rest), "{{", "{\u200b{\u200b");
+  text += replace_each(without_mentions(rest), "{{", "{\u200b{\u200b");
   style["type"] = "TextRun";
   style["text"] = text.empty() ? "\u00a0" : text;
   ordered_json block;

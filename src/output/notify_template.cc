@@ -26,8 +26,8 @@ struct place_holder {
 };
 
 const std::array place_holders{
-    place_holder{"title", headline},
-    place_holder{"text", full_text},
+    place_holder{"title", [](const notice& n) { return without_mentions(headline(n)); }},
+    place_holder{"text", [](const notice& n) { return without_mentions(full_text(n)); }},
     place_holder{"name", notice_name},
     place_holder{"state",
                  [](const notice& n) { return std::string(n.fires ? "firing" : "resolved"); }},
@@ -124,8 +124,8 @@ std::string escaped_for_body(body_format format, const std::string& value) {
     return quoted.substr(1, quoted.size() - 2);
   }
   if (format == body_format::text) return with_replacements(value);
-  // XML allows neither control characters nor U+FFFE and U+FFFF, even as references.
-  std::string text = replace_each(printable_text(value), "&", "&amp;");
+  // XML forbids U+FFFE and U+FFFF, even as references. The caller has escaped control characters.
+  std::string text = replace_each(value, "&", "&amp;");
   text = replace_each(std::move(text), "\xef\xbf\xbe", "\\u{fffe}");
   text = replace_each(std::move(text), "\xef\xbf\xbf", "\\u{ffff}");
   text = replace_each(replace_each(std::move(text), "<", "&lt;"), ">", "&gt;");
@@ -210,7 +210,8 @@ result<> check_template(const std::string& text, const settings& how) {
                           "'header=Content-Type: text/plain'");
 }
 
-std::string fill_template(const std::string& text, body_format format, const notice& n) {
+std::string fill_template(const std::string& text, body_format format, const notice& n,
+                          bool to_chat) {
   const auto parts = parse_template(text);
   std::string body;
   for (const template_part& part : parts.value()) {
@@ -218,7 +219,10 @@ std::string fill_template(const std::string& text, body_format format, const not
       body += part.text;
       continue;
     }
-    const std::string value = escaped_for_body(format, part.value(n));
+    // Removing a colour code can reveal a mention, so that has to come first.
+    std::string value =
+        format == body_format::markup ? printable_text(part.value(n)) : part.value(n);
+    value = escaped_for_body(format, to_chat ? without_mentions(value) : value);
     // A comment must not contain "--".
     const bool in_comment = format == body_format::markup && ends_in_xml_comment(body);
     body += in_comment ? replace_each(value, "-", "&#45;") : value;

@@ -19,8 +19,10 @@ body_format template_format(const std::string& text, const settings& how);
 // Fails with `invalid` for an unknown name, unclosed braces or invalid JSON. The message begins
 // with "template" and includes the line and column.
 result<> check_template(const std::string& text, const settings& how);
+// Mentions are disabled in {{title}} and {{text}}, and in all other values if `to_chat` is true.
 // REQUIRES: check_template() passed.
-std::string fill_template(const std::string& text, body_format format, const notice& n);
+std::string fill_template(const std::string& text, body_format format, const notice& n,
+                          bool to_chat = false);
 // Describes a part of the template that version 0.4.0 would reject, or returns an empty string.
 std::string newer_template_feature(const std::string& text);
 

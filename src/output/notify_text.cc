@@ -1,7 +1,9 @@
 #include "output/notify_text.h"
 
 #include <algorithm>
+#include <array>
 
+#include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
 #include "oklog/output/notify.h"
 #include "oklog/query/line_groups.h"
@@ -160,6 +162,30 @@ std::string printable_text(std::string_view text) {
     out += '\n';
   }
   out.pop_back();
+  return out;
+}
+
+std::string without_mentions(std::string_view text) {
+  constexpr std::string_view zero_width_space = "\u200b";
+  constexpr auto mention_starts = std::to_array<std::string_view>({
+      "@everyone", "@here",  // Discord recognises these even within a word.
+      "<!", "<@",            // Mattermost expands Slack's forms even in a code block.
+      "&#", "&commat;",      // Mattermost decodes character references first.
+      "<users/",             // Google Chat
+      "<at",                 // Microsoft Teams
+      "tg://",               // Telegram
+  });
+  const std::string folded = fold_ascii(text);
+  std::string out;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const std::string_view rest = std::string_view(folded).substr(at);
+    // An e-mail address is not a mention, so it stays intact.
+    const bool names_user = text[at] == '@' && (at == 0 || !is_alphanumeric(text[at - 1]));
+    const auto begins_here = [rest](std::string_view start) { return rest.starts_with(start); };
+    out += text[at];
+    if (rest.substr(1).starts_with(zero_width_space)) continue;
+    if (names_user || std::ranges::any_of(mention_starts, begins_here)) out += zero_width_space;
+  }
   return out;
 }
 

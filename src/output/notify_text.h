@@ -22,6 +22,8 @@ notice shortened_until(const notice& whole, const std::function<bool(const notic
 
 // Escapes control characters as printable() does, but keeps line breaks.
 std::string printable_text(std::string_view text);
+// Inserts a zero-width space into everything that a chat service would read as a mention.
+std::string without_mentions(std::string_view text);
 std::string joined_lines(const std::vector<std::string>& lines);
 std::string replace_each(std::string text, std::string_view what, std::string_view by);
 

@@ -113,7 +113,7 @@ TEST_CASE("notify: a webhook receives both readable text and structured fields",
   CHECK(s.seen.back().header("Content-Type") == "application/json");
   CHECK(body["text"] ==
         "Firing: oom, host web1: 4 lines, more than 3 in 5m\n```\na \"quoted\" line\n"
-        "'''<!channel>\n```\nhttp://logs/ui/?q=OutOfMemory");
+        "'''<\u200b!channel>\n```\nhttp://logs/ui/?q=OutOfMemory");
   CHECK(body["state"] == "firing");
   CHECK(body["by"]["host"] == "web1");
   CHECK(body["lines"] == json(n.lines));
@@ -381,6 +381,46 @@ TEST_CASE(
   CHECK(labels_for(s, "a.b,a_b", "x,y") ==
         json{{"alertname", "oom"}, {"a_b", "y"}, {"exported_a_b", "x"}});
   CHECK(labels_for(s, "alertname", "x") == json{{"alertname", "oom"}, {"exported_alertname", "x"}});
+}
+
+TEST_CASE("notify: no part of a chat message contains a mention from a log line", "[output]") {
+  const std::string address = GENERATE(
+      "http://hooks.slack.com/services/x", "http://discord.com/api/webhooks/x",
+      "http://chat.example/hooks/id", "http://chat.example/hooks/id/token",
+      "http://chat.googleapis.com/v1/x", "http://api.telegram.org/bot1/sendMessage",
+      "http://a.logic.azure.com/x", "teams+http://flows.example/x", "http://unknown.example/");
+  const std::string mention = GENERATE(
+      "@channel", "@ALL", "x.@here", "x@everyone", "@ana", "<!channel>", "<!subteam^S1>", "<@U123>",
+      "<@&1>", "<users/all>", "<at>ana</at>", "&#64;all", "&commat;all", "[a](tg://user?id=1)");
+  INFO(address << " " << mention);
+  notice n = some_notice();
+  n.value = n.entry = n.fields["user"] = mention;
+  n.lines = n.changes = {"a " + mention};
+  json body = parse_json(body_for_service(address, n));
+  // Chat services do not show the keys that are meant for programs.
+  for (const char* key : {"by", "entry", "lines", "changes"}) body.erase(key);
+  CHECK(says_part(json_text(body), "Firing"));
+  CHECK_FALSE(says_part(json_text(body), mention));
+  if (address.starts_with("teams+")) return;
+  CHECK_FALSE(says_part(body_for_service(address, n, R"({"t":"{{title}} {{text}}"})"), mention));
+  const bool is_known = !says_part(address, "unknown");
+  for (const char* text : {"{{value}}", "{{entry}}", "{{lines}}", R"({"t":"{{field.user}}"})"}) {
+    CHECK(says_part(body_for_service(address, n, text), mention) != is_known);
+  }
+}
+
+TEST_CASE("notify: disabling mentions leaves other text and the template's own mentions intact",
+          "[output]") {
+  const std::string ordinary = "ana@example.com a < b && Tea.<init>";
+  CHECK(without_mentions(ordinary) == ordinary);
+  notice n = some_notice();
+  n.value = "@all";
+  const std::string mattermost = "http://chat.example/hooks/id";
+  CHECK(body_for_service(mattermost, n, "@oncall {{title}}")
+            .starts_with("@oncall Firing: oom, host @\u200ball:"));
+  const json body = parse_json(body_for_service(mattermost, n));
+  CHECK(body["by"]["host"] == "@all");
+  CHECK(body["lines"] == json(n.lines));
 }
 
 TEST_CASE("notify: an XML template is well-formed whatever a value contains", "[output]") {
