@@ -88,7 +88,20 @@ input::origin agent_sink::defaults_for(const input::origin& of) const {
   return {how_.topic, std::make_shared<const label_set>(std::move(labels))};
 }
 
+void agent_sink::warn_of_overridden_labels(const input::origin& of) {
+  if (!of.labels) return;
+  for (const label& given : how_.labels) {
+    const std::string* const own = of.labels->find(given.name);
+    if (own == nullptr || *own == given.value) continue;
+    if (!overridden_labels_.insert(given.name).second) continue;
+    env_.log.warn("-label " + given.name +
+                  "= has no effect on the lines of an input that sets this label itself. Use "
+                  "another label name, or set the label in that input's `labels` in -config");
+  }
+}
+
 input::stream_number agent_sink::open(const input::origin& of) {
+  warn_of_overridden_labels(of);
   input::origin whole = input::complete_origin(of, defaults_for(of));
   whole.labels = filtered_labels(how_.filter.get(), whole.labels);
   const bool may_drop = of.may_drop && how_.on_full != full_policy::block;

@@ -121,6 +121,7 @@ class agent_sink final : public input::sink {
     bool old = false;
   };
   input::origin defaults_for(const input::origin& of) const;
+  void warn_of_overridden_labels(const input::origin& of);
   env::awaitable<result<>> until_admitted(input::stream_number stream);
   bool is_followed_file(const labels_ptr& labels) const;
   dates today(input::stream_number of);
@@ -171,6 +172,7 @@ class agent_sink final : public input::sink {
   std::uint64_t refused_drops_ = 0;
   seldom refused_warnings_{std::chrono::minutes(10)};
   std::map<input::stream_number, input::origin> origins_;  // The arguments given to open().
+  std::set<std::string> overridden_labels_;                // The names that have been reported.
   std::set<input::stream_number> droppable_;
   std::set<input::stream_number> followed_;  // The streams of followed files.
   std::size_t line_bytes_max_ = line_bytes_max_default;

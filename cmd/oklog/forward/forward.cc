@@ -350,6 +350,12 @@ int run_pipe(node::forward_config config, const std::vector<std::string>& files,
   std::error_code unknown;
   const auto path = std::filesystem::absolute(files.empty() ? "" : files.front(), unknown);
   if (files.size() == 1 && files.front() != "-" && !unknown) {
+    if (std::ranges::count(config.labels, source_label, &label::name) > 0) {
+      (void)say("forward",
+                "warning: -label source= has no effect, because the source label is the file's "
+                "path. Use another label name, or send the file on standard input",
+                exit_done);
+    }
     config.labels.push_back({std::string(source_label), path.lexically_normal().string()});
   }
   add_columns_label(world.env().fs, files, config.labels);
