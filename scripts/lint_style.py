@@ -37,6 +37,7 @@ SEARCHES_OF_OTHER_TEXT = {  # The text comes from another program, from a librar
     "src/input/kafka/kafka_failure.cc": 2,
     "src/node/disk/disk_watch.cc": 2,
     "src/output/confirmed_file.cc": 1,
+    "src/server/denied_files.cc": 1,
 }
 SEARCHES_FOR_DISPLAY = {  # The search only shortens a message, or adds a name or line number to it.
     "cmd/oklog/access/token.cc": 2,

@@ -102,6 +102,7 @@ env::awaitable<result<>> process::impl::open() {
   if (inlet_)
     inlet_->follow([this] { return formats_->nobody_lacks(cluster::exact_pushes_format); });
   co_await open_columns();
+  co_await find_denied_files();
   co_await disk_.look();
   queries_ = std::make_unique<query_services>(in_common_time(), ingester_.get(), storer_.get(),
                                               live_, members_, registry_, room);
@@ -122,6 +123,17 @@ env::awaitable<result<>> process::impl::open() {
     CO_TRY(co_await f->open());
   }
   co_return co_await authorizer_.open();
+}
+
+env::awaitable<void> process::impl::find_denied_files() {
+  const bool in_store = storer_ && storer_->log().unreadable() > 0;
+  const bool in_queue = ingester_ && ingester_->log().lost().count() > 0;
+  if (!in_store && !in_queue) co_return;
+  const auto count = [&] {
+    return denied_files{in_store ? count_denied_files(env_.fs, config_.st.log.path) : 0,
+                        in_queue ? count_denied_files(env_.fs, config_.in.path) : 0};
+  };
+  denied_ = co_await env::offload(env_.loop, count);
 }
 
 env::awaitable<result<>> process::impl::open_erasures(std::string home) {
@@ -554,6 +566,7 @@ void process::impl::make_upkeep() {
   status_reporter::parts parts;
   parts.members = &members_;
   parts.disk = &disk_;
+  parts.denied = denied_;
   parts.tls = &tls_.files();
   parts.in = ingester_.get();
   if (inlet_) parts.topics = &inlet_->topics();

@@ -98,6 +98,7 @@ class process::impl {
   env::awaitable<result<>> open();
   env::awaitable<result<>> open_erasures(std::string home);
   env::awaitable<void> open_columns();
+  env::awaitable<void> find_denied_files();
   env::awaitable<result<>> open_lists(std::string home);
   std::vector<api::notice> column_notes() const;
   result<> listen();
@@ -166,6 +167,7 @@ class process::impl {
   std::unique_ptr<replicas> replicas_;
   std::unique_ptr<upkeep> upkeep_;
   std::unique_ptr<verifier> verifier_;
+  denied_files denied_;
   std::unique_ptr<status_reporter> status_;
   std::unique_ptr<dismissal_keeper> dismissals_;
   std::unique_ptr<env::listener> api_;

@@ -176,6 +176,7 @@ api::node_status status_reporter::now() const {
   const accounting who = accounts();
   if (of_.st != nullptr) s.answers = expected_coverage(who, *of_.members, *of_.st, of_.in);
   s.attention = attention_of(s);
+  explain_denied_files(of_.denied, s);
   s.notes = notes_of(s);
   add_shortage(s);
   add_stalled_queue(s);

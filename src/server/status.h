@@ -24,6 +24,7 @@
 #include "oklog/base/metrics.h"
 #include "oklog/base/time.h"
 #include "server/config_state.h"
+#include "server/denied_files.h"
 
 namespace oklog::node {
 
@@ -75,6 +76,7 @@ class status_reporter final : public api::status_service {
     const config_state* config = nullptr;
     std::optional<api::notice> open_to_others;
     std::string ingest_path;
+    denied_files denied;
     unsigned factor = 1;  // as configured
     std::function<std::string()> not_ready;
     std::function<std::vector<api::notice>()> columns;  // null without a store
