@@ -39,6 +39,7 @@ env::awaitable<result<cost_table>> ask_costs(env::environment env, std::string b
   cost_table table;
   for (const auto& row : rows) {
     table.rows.push_back({text_in(row, name), count_in(row, "values"), cost_in(row)});
+    table.rows.back().exact = member_in(row, "exact") != false;
   }
   table.unknown = cost_in(member_in(said.json, "unknown"));
   const ordered_json& answer = member_in(said.json, "answer");

@@ -14,6 +14,7 @@ struct cost_row {
   std::string name;          // A label's name or value.
   std::uint64_t values = 0;  // The number of distinct values of the label.
   line_cost cost;
+  bool exact = true;  // If false, `values` is a lower bound.
 };
 
 struct cost_table {

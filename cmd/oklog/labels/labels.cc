@@ -1,6 +1,8 @@
 // Implements `oklog labels`, which lists labels and the log volume for each of their values.
 #include <unistd.h>
 
+#include <algorithm>
+
 #include "cmd/oklog/command_caller.h"
 #include "cmd/oklog/coverage_print.h"
 #include "cmd/oklog/flags.h"
@@ -56,8 +58,24 @@ std::string costs_json(const cost_table& table, bool of_one) {
     all.push_back(
         {{of_one ? "value" : "name", r.name}, {"lines", r.cost.lines}, {"bytes", r.cost.bytes}});
     if (!of_one) all.back()["values"] = r.values;
+    if (!r.exact) all.back()["exact"] = false;
   }
   return json_text(all) + "\n";
+}
+
+void warn_of_uncounted_values(const cost_table& table) {
+  std::string cut;
+  for (const cost_row& r : table.rows) {
+    if (!r.exact) cut.append(cut.empty() ? "" : ", ").append(printable(r.name));
+  }
+  if (cut.empty() && std::ranges::count(table.rows, other_values, &cost_row::name) == 0) return;
+  (void)say("labels",
+            "only " + with_commas(cost_values_max) + " label values can be counted at once, so " +
+                (cut.empty() ? "the rest are combined as (others), and the figures for the listed "
+                               "values are lower bounds"
+                             : "the number of values is a lower bound for " + cut) +
+                ". To count fewer values, use -from, -topic or -where",
+            exit_done);
 }
 
 env::awaitable<int> list_labels(env::environment env, labels_options o, std::string base,
@@ -66,6 +84,7 @@ env::awaitable<int> list_labels(env::environment env, labels_options o, std::str
   const auto said = co_await ask_costs(env, base, o.name(), std::move(asked));
   if (!said) co_return say("labels", said.error().what, exit_error);
   if (!write_out(o.json ? costs_json(*said, of_one) : text_of(*said, of_one))) co_return exit_done;
+  warn_of_uncounted_values(*said);
   if (said->unknown.lines > 0) {
     (void)say("labels",
               count_text(said->unknown.lines) + " more lines (" + bytes_text(said->unknown.bytes) +

@@ -16,6 +16,7 @@ struct row {
   std::string_view name;
   line_cost cost;
   std::size_t values = 0;
+  bool exact = true;  // If false, `values` is a lower bound.
 };
 
 // Sorts the largest rows first. Equal rows stay sorted by name.
@@ -45,7 +46,9 @@ ordered_json values_json(const line_costs& costs) {
 ordered_json labels_json(const line_costs& costs) {
   std::vector<row> rows;
   for (const auto& [label, values] : costs.by_label()) {
-    rows.push_back({label, {}, values.size()});
+    // The combined row is not a further value, because another node may have listed its values.
+    const std::size_t combined = values.count(other_values);
+    rows.push_back({label, {}, std::max<std::size_t>(values.size() - combined, 1), combined == 0});
     for (const auto& [value, cost] : values) rows.back().cost.add(cost);
   }
   sort_rows(rows);
@@ -54,6 +57,7 @@ ordered_json labels_json(const line_costs& costs) {
     ordered_json one;
     one["name"] = r.name;
     one["values"] = r.values;
+    if (!r.exact) one["exact"] = false;
     one.update(cost_json(r.cost));
     all.push_back(std::move(one));
   }
