@@ -76,8 +76,12 @@ result<> command_caller::read() {
   return {};
 }
 
+void command_caller::expect(const std::string& typed_url) {
+  if (const auto node = http::parse_url(typed_url)) typed_.insert(node->host);
+}
+
 std::optional<int> command_caller::begin(const flags& f, const std::string& base) {
-  if (const auto node = http::parse_url(base)) typed_.insert(node->host);
+  expect(base);
   command_ = f.verb();
   return begin(f, std::vector<env::address>());
 }

@@ -28,6 +28,7 @@ class command_caller final : public env::caller {
   // Requires the certificate of a host that the user typed to match its name. Discovered nodes are
   // often listed by IP address, so any certificate from the private CA is enough for them.
   void expect(const env::address& typed) { typed_.insert(typed.host); }
+  void expect(const std::string& typed_url);
   // Calls expect() and read() for a command that queries `base`, or for an agent. On failure, it
   // prints the error and returns the exit code.
   std::optional<int> begin(const flags& f, const std::string& base);

@@ -2,11 +2,10 @@
 // tools contact a node, so the handshake works even while that node is down.
 #include <unistd.h>
 
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/local_node.h"
 #include "cmd/oklog/printer.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "features/mcp/server.h"
 #include "features/mcp/stdio_transport.h"
@@ -81,11 +80,11 @@ int run_mcp(const std::vector<std::string>& args) {
   f.add("store", store, "address of the node to query");
   declare(f, who);
   if (auto code = f.parse(args)) return *code;
-  const auto base = store_url(store);
-  if (!base) return f.wrong("store", base.error().what);
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   command_caller self(world.env(), who);
-  if (auto code = self.begin(f, *base)) return *code;
+  // An assistant lists the tools only once, so this server must start even if no node responds.
+  const auto base = choose_store(f, self, store, if_no_store::use_first);
+  if (!base) return exit_error;
   self.explain_in_errors();
   if (::isatty(STDIN_FILENO) == 1) {
     (void)say("mcp",

@@ -54,18 +54,28 @@ result<std::string> store_url(const std::string& text) {
   return (at.tls ? "https://" : "http://") + format(place) + store.path;
 }
 
+std::vector<std::string> store_addresses(const std::string& text) {
+  // Text with a password or a query is refused as a whole, so that no part of a secret is printed.
+  if (text.find(',') == text.npos || text.find_first_of("@?#") != text.npos) return {text};
+  std::vector<std::string> all;
+  for (const std::string_view one : split(text, ',')) all.emplace_back(trim(one));
+  return all;
+}
+
 std::string about_other_store(const char* store, const std::vector<env::address>& ingesters,
                               bool named) {
   if (store == nullptr || *store == 0 || ingesters.empty()) return "";
   const auto machine = [](const std::string& host) {
     return host == "127.0.0.1" || host == "::1" ? "localhost" : fold_ascii(host);
   };
-  const auto asked = parse_store_place(store);
-  // The default ingester belongs to the node with the default ports.
-  const auto is_asked = [&](const env::address& to) {
-    return machine(to.host) == machine(asked->at.host) && (named || asked->at.port == 7650);
-  };
-  if (asked && std::ranges::any_of(ingesters, is_asked)) return "";
+  for (const std::string& address : store_addresses(store)) {
+    const auto asked = parse_store_place(address);
+    // The default ingester belongs to the node with the default ports.
+    const auto is_asked = [&](const env::address& to) {
+      return machine(to.host) == machine(asked->at.host) && (named || asked->at.port == 7650);
+    };
+    if (asked && std::ranges::any_of(ingesters, is_asked)) return "";
+  }
   const env::endpoint first{ingesters.front().host, ingesters.front().port};
   return "the lines will be sent to " + format(first) +
          ", not to OKLOG_STORE, because that variable only selects the node to query" +

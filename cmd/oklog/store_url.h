@@ -12,6 +12,8 @@
 namespace oklog::cmd {
 
 result<std::string> store_url(const std::string& text);
+// Splits the value of -store at its commas. The result is never empty.
+std::vector<std::string> store_addresses(const std::string& text);
 
 // A warning for a command that sends lines to `ingesters`, if `store` names another node; else
 // empty. `store` is the value of OKLOG_STORE, or null. `named`: the ingesters are not the default.

@@ -13,6 +13,7 @@ TEST_CASE("forward: a warning is printed if OKLOG_STORE names a node other than 
     CHECK_THAT(cmd::about_other_store(other, here, false),
                Catch::Contains("localhost:7651, not to OKLOG_STORE"));
   }
+  CHECK(cmd::about_other_store("logs.example,localhost", here, false).empty());
   CHECK(cmd::about_other_store(nullptr, here, false).empty());
   CHECK(cmd::about_other_store("localhost:8650", here, true).empty());
   CHECK_FALSE(cmd::about_other_store("logs.example", here, true).empty());

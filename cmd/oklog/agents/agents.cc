@@ -5,10 +5,9 @@
 #include <variant>
 
 #include "cmd/oklog/agents/command.h"
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/forward/adopt.h"
 #include "cmd/oklog/spelling.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/base/ascii.h"
 #include "oklog/document/document.h"
@@ -197,8 +196,6 @@ int run_agents(const std::vector<std::string>& args) {
   if (auto code = f.parse(args)) return *code;
   if (auto code = check_agents_words(f, o)) return *code;
   settle_agents_json(f, o);
-  const auto base = store_url(o.store);
-  if (!base) return f.wrong("store", base.error().what);
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   std::vector<typed_input> typed;
   if (o.words[0] == "apply") {
@@ -207,7 +204,8 @@ int run_agents(const std::vector<std::string>& args) {
     typed = std::move(std::get<std::vector<typed_input>>(read));
   }
   command_caller self(world.env(), o.who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, o.store);
+  if (!base) return exit_error;
   const agents_call c{http::client(self.env()), *base, std::move(o)};
   return world.run(do_agents(c, std::move(typed)), [](int signal) { end_by(signal); });
 }

@@ -3,11 +3,10 @@
 #include <filesystem>
 
 #include "cmd/oklog/backup/backup_files.h"
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/progress.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/base/shell_word.h"
 #include "oklog/cluster/abilities.h"
@@ -268,12 +267,11 @@ int run_backup(const std::vector<std::string>& args) {
   if (name.find("://") != std::string::npos) {
     return say("backup", "expected a directory on this machine, but got a URL", exit_usage);
   }
-  const auto base = store_url(o.store);
-  if (!base) return f.wrong("store", base.error().what);
   (void)env::raise_open_files();  // A partition may have hundreds of segments.
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   command_caller self(world.env(), o.who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, o.store);
+  if (!base) return exit_error;
   const env::environment env = self.env();
   auto dir = open_private_backup(env.fs, name);
   if (!dir) return say("backup", printable(dir.error().what), exit_error);

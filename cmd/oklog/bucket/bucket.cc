@@ -5,11 +5,10 @@
 #include <array>
 
 #include "cmd/oklog/bucket/bucket_screen.h"
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/local_node.h"
 #include "cmd/oklog/printer.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/api/call.h"
 #include "oklog/env/real.h"
@@ -123,11 +122,10 @@ int run_bucket(const std::vector<std::string>& args) {
   auto order = bucket_order_of(words);
   if (!order) return say("bucket", order.error().what, exit_usage);
   order->as_json = as_json;
-  const auto base = store_url(store);
-  if (!base) return f.wrong("store", base.error().what);
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   command_caller self(world.env(), who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, store);
+  if (!base) return exit_error;
   return world.run(carry_out_bucket_order(self.env(), *base, *order),
                    [](int) { std::_Exit(exit_failed); });
 }

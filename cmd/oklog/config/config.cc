@@ -3,9 +3,8 @@
 
 #include <cstdio>
 
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/flags.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/env/real.h"
 
@@ -88,8 +87,6 @@ int run_config(const std::vector<std::string>& args) {
   const std::string action = o.paths.empty() ? "" : o.paths.front();
   if (!o.paths.empty()) o.paths.erase(o.paths.begin());
   if (auto code = check_config_usage(f, action, o)) return *code;
-  const auto base = store_url(store);
-  if (!base) return f.wrong("store", base.error().what);
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   config_files files;
   if (action == "apply") files = read_config_files(world.env().fs, o.paths);
@@ -101,7 +98,8 @@ int run_config(const std::vector<std::string>& args) {
         exit_failed);
   }
   command_caller self(world.env(), who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, store);
+  if (!base) return exit_error;
   config_cluster cluster{http::client(self.env()), *base};
   return world.run(config_exit_code(cluster, o, action == "apply" ? &files : nullptr),
                    [](int signal) { end_by(signal); });

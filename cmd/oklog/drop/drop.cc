@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <array>
 
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/coverage_print.h"
 #include "cmd/oklog/drop/drop_screen.h"
 #include "cmd/oklog/flags.h"
@@ -10,7 +10,6 @@
 #include "cmd/oklog/local_node.h"
 #include "cmd/oklog/pattern_flags.h"
 #include "cmd/oklog/printer.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "cmd/oklog/yes_or_no.h"
 #include "features/drop/drop_api.h"
@@ -223,13 +222,12 @@ int run_drop(const std::vector<std::string>& args) {
   if (auto code = f.parse(args)) return *code;
   if (o.words.empty()) o.words.emplace_back("list");
   if (auto code = check_drop_usage(f, o)) return *code;
-  const auto base = store_url(o.store);
-  if (!base) return f.wrong("store", base.error().what);
-  o.store = *base;
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   if (auto code = read_drop_question(f, o.pattern, world.env().fs)) return *code;
   command_caller self(world.env(), who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, o.store);
+  if (!base) return exit_error;
+  o.store = *base;
   return world.run(drop_exit_code(self.env(), std::move(o)), [](int) { std::_Exit(exit_error); });
 }
 

@@ -4,13 +4,12 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/erase/erase_screen.h"
 #include "cmd/oklog/local_node.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/progress.h"
 #include "cmd/oklog/query/query.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "cmd/oklog/yes_or_no.h"
 #include "oklog/base/error_cause.h"
@@ -288,10 +287,9 @@ int run_erase(const std::vector<std::string>& args) {
   if (auto code = has_verb ? check_erase_verb(f, o) : make_erase_question(f, o, world.env())) {
     return *code;
   }
-  const auto base = store_url(o.search.store);
-  if (!base) return f.wrong("store", base.error().what);
   command_caller self(world.env(), o.search.who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, o.search.store);
+  if (!base) return exit_error;
   auto* work = erase_lines;
   if (has_verb) work = o.lists() ? list_erasures : end_erasure;
   return world.run(work(self.env(), *base, o), [](int signal) { end_by(signal); });

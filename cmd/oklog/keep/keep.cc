@@ -2,13 +2,12 @@
 #include <algorithm>
 #include <array>
 
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/keep/keep_screen.h"
 #include "cmd/oklog/local_node.h"
 #include "cmd/oklog/printer.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/api/call.h"
 #include "oklog/env/real.h"
@@ -204,11 +203,10 @@ int run_keep(const std::vector<std::string>& args) {
     change = std::move(*read);
     change.anyway = o.anyway;
   }
-  const auto base = store_url(o.store);
-  if (!base) return f.wrong("store", base.error().what);
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   command_caller self(world.env(), who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, o.store);
+  if (!base) return exit_error;
   auto work = o.changes() ? change_kept(self.env(), *base, o, std::move(change))
                           : list_kept(self.env(), *base, o);
   return world.run(std::move(work), [](int) { std::_Exit(exit_error); });

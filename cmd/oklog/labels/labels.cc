@@ -3,13 +3,12 @@
 
 #include <algorithm>
 
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/coverage_print.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/labels/costs.h"
 #include "cmd/oklog/printer.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/typed_time.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/base/json.h"
@@ -165,11 +164,10 @@ int run_labels(const std::vector<std::string>& args) {
   if (o.names.size() > 1) {
     return say("labels", "unexpected argument \"" + excerpt(o.names[1]) + "\"", exit_usage);
   }
-  const auto base = store_url(o.store);
-  if (!base) return f.wrong("store", base.error().what);
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   command_caller self(world.env(), o.who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, o.store);
+  if (!base) return exit_error;
   const wall_time now = world.env().clock.now();
   const std::string begin = typed_time(o.from, false, now).text;
   const std::string end = typed_end(o.to, begin, now).text;

@@ -4,14 +4,13 @@
 #include <algorithm>
 
 #include "cmd/oklog/ask_cluster.h"
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/coverage_print.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/labels/costs.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/progress.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/typed_time.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/http/url.h"
@@ -123,11 +122,10 @@ int run_topics(const std::vector<std::string>& args) {
         "(always on for a terminal)");
   f.add_json(as_json);
   if (auto code = f.parse(args)) return *code;
-  const auto base = store_url(store);
-  if (!base) return f.wrong("store", base.error().what);
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   command_caller self(world.env(), who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, store);
+  if (!base) return exit_error;
   const wall_time now = world.env().clock.now();
   const std::string begin = typed_time(from, false, now).text;
   std::vector<http::parameter> asked{

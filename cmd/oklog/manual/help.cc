@@ -31,7 +31,7 @@ std::string help_footer(const command_facts& facts, bool all, std::size_t flags_
   std::string out;
   if (std::ranges::count(facts.flags, "store", &command_facts::flag::name) > 0) {
     out +=
-        "To connect to another node, use -store HOST or set OKLOG_STORE=HOST.\n"
+        "To connect to another node, use -store HOST[,HOST...] or set OKLOG_STORE=HOST.\n"
         "If the cluster requires an access token, use -token.file FILE or set OKLOG_TOKEN.\n";
   }
   if (flags_shown < facts.flags.size()) {

@@ -3,13 +3,12 @@
 #include <algorithm>
 
 #include "cmd/oklog/ask_cluster.h"
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/members/member_name.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/progress.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/api/status_api.h"
 #include "oklog/env/real.h"
@@ -183,11 +182,10 @@ int run_drain(const std::vector<std::string>& args) {
   if (auto code = f.parse(args)) return *code;
   if (names.size() != 1) return say("drain", one_name_expected, exit_usage);
   o.name = names.front();
-  const auto base = store_url(o.store);
-  if (!base) return f.wrong("store", base.error().what);
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   command_caller self(world.env(), o.who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, o.store);
+  if (!base) return exit_error;
   return world.run(drain(self.env(), o, *base), [](int) { std::_Exit(exit_failed); });
 }
 

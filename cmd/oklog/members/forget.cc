@@ -3,11 +3,10 @@
 #include <algorithm>
 
 #include "cmd/oklog/ask_cluster.h"
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/members/member_name.h"
 #include "cmd/oklog/printer.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/base/ulid.h"
 #include "oklog/env/real.h"
@@ -101,11 +100,10 @@ int run_forget(const std::vector<std::string>& args) {
   f.add_positional(names);
   if (auto code = f.parse(args)) return *code;
   if (names.size() != 1) return say("forget", one_name_expected, exit_usage);
-  const auto base = store_url(store);
-  if (!base) return f.wrong("store", base.error().what);
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   command_caller self(world.env(), who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, store);
+  if (!base) return exit_error;
   auto work = accept_loss ? give_up(self.env(), *base, names.front())
                           : replace_copies(self.env(), *base, names.front());
   return world.run(std::move(work), [](int) { std::_Exit(exit_failed); });

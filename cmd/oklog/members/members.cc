@@ -5,13 +5,12 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/local_node.h"
 #include "cmd/oklog/painter.h"
 #include "cmd/oklog/printer.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/api/call.h"
 #include "oklog/base/json.h"
@@ -207,11 +206,10 @@ int run_members(const std::vector<std::string>& args) {
   }
   if (auto code = f.parse(args)) return *code;
   if (!parse_color(o.color)) return f.wrong("color", "use auto, always or never");
-  const auto base = store_url(o.store);
-  if (!base) return f.wrong("store", base.error().what);
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   command_caller self(world.env(), o.who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, o.store);
+  if (!base) return exit_error;
   return world.run(ask(self.env(), o, *base), [](int) { std::_Exit(exit_failed); });
 }
 

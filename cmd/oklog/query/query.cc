@@ -4,7 +4,7 @@
 #include <cstdlib>
 
 #include "cmd/oklog/case/search.h"
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/local_node.h"
 #include "cmd/oklog/pattern_flags.h"
 #include "cmd/oklog/printer.h"
@@ -17,7 +17,6 @@
 #include "cmd/oklog/query/last.h"
 #include "cmd/oklog/query/list_report.h"
 #include "cmd/oklog/query/previous.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/typed_time.h"
 #include "cmd/oklog/unused_flags.h"
 #include "cmd/oklog/verbs.h"
@@ -156,10 +155,9 @@ int search_store(const flags& f, query_options o, const store_question& ask_stor
   if (auto code = read_list(f, o.pattern, world.env().fs)) return *code;
   if (auto code = read_range(f, o, world.env().clock.now())) return *code;
   hint_at_default_start(f, o, world.env().clock.now());
-  const auto base = store_url(o.store);
-  if (!base) return f.wrong("store", base.error().what);
   command_caller self(world.env(), o.who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, o.store);
+  if (!base) return exit_error;
   // To end what goes on for ever is no failure.
   const bool follow = o.follow;
   return run_while_read(world, send_list_and_ask(self.env(), std::move(o), *base, ask_store),

@@ -3,7 +3,7 @@
 
 #include <cstdlib>
 
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/local_node.h"
 #include "cmd/oklog/pattern_flags.h"
@@ -13,7 +13,6 @@
 #include "cmd/oklog/query/refusal.h"
 #include "cmd/oklog/query/request.h"
 #include "cmd/oklog/query/stream_status.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/env/real.h"
 #include "oklog/http/client.h"
@@ -125,12 +124,11 @@ int run_stream(const std::vector<std::string>& args) {
   if (auto code = check(f, o.pattern)) return *code;
   if (auto code = check_extract(f, o.pattern)) return *code;
   if (o.first == 0) return f.wrong("m", "must be at least 1");
-  auto base = store_url(o.store);
-  if (!base) return f.wrong("store", base.error().what);
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   if (auto code = read_list(f, o.pattern, world.env().fs)) return *code;
   command_caller self(world.env(), o.who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, o.store);
+  if (!base) return exit_error;
   return run_while_read(world, print_stream(self.env(), o, *base),
                         [](int) { std::_Exit(exit_done); });
 }

@@ -1,13 +1,12 @@
 // `oklog restore` fills a data directory from a backup, and later resumes the restored cluster.
 #include <array>
 
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/restore/fill_directory.h"
 #include "cmd/oklog/restore/resume.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/base/json.h"
 #include "oklog/query/terminal.h"
@@ -145,12 +144,11 @@ int run_restore(const std::vector<std::string>& args) {
   if (resuming.json && !resuming.yes && !resuming.dry_run) {
     return f.wrong("json", "requires -yes or -dry-run");
   }
-  const auto base = store_url(resuming.store);
-  if (!base) return f.wrong("store", base.error().what);
-  resuming.store = *base;
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   command_caller self(world.env(), who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, resuming.store);
+  if (!base) return exit_error;
+  resuming.store = *base;
   return world.run(resume_cluster(self.env(), std::move(resuming)),
                    [](int) { std::_Exit(exit_error); });
 }

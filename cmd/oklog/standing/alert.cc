@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "cmd/oklog/ask_cluster.h"
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/coverage_print.h"
 #include "cmd/oklog/credentials.h"
 #include "cmd/oklog/human.h"
@@ -18,7 +18,6 @@
 #include "cmd/oklog/standing/receivers.h"
 #include "cmd/oklog/standing/rule_json.h"
 #include "cmd/oklog/standing/standing_flags.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "features/standing/alert_api.h"
 #include "features/standing/alert_rule.h"
@@ -607,8 +606,6 @@ int run_alert(const std::vector<std::string>& args) {
     o.words = {"disallow", o.words[2]};
   }
   if (auto code = check_words(o)) return *code;
-  const auto base = store_url(o.store);
-  if (!base) return f.wrong("store", base.error().what);
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   const std::string what = o.words.front();
   if (auto code = refuse_unless_adding(f, what, {"extract", "repeat"})) return *code;
@@ -625,7 +622,8 @@ int run_alert(const std::vector<std::string>& args) {
     if (auto code = read_receiver(f, o, to)) return *code;
   }
   command_caller self(world.env(), o.who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, o.store);
+  if (!base) return exit_error;
   const http::client by(self.env());
   auto work = rule ? add_alert(by, *base, o.words[1], std::move(*rule), o.asked.pattern.list,
                                o.replace, o.json)

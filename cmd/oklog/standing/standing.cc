@@ -2,13 +2,12 @@
 #include <algorithm>
 #include <variant>
 
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/coverage_print.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/standing/rule_json.h"
 #include "cmd/oklog/standing/standing_flags.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/typed_time.h"
 #include "cmd/oklog/verbs.h"
 #include "features/standing/node/outputs.h"
@@ -285,8 +284,6 @@ int run_standing(const std::vector<std::string>& args) {
   f.add_positional(o.words);
   if (auto code = f.parse(args)) return *code;
   if (auto code = check_actions(o)) return *code;
-  const auto base = store_url(o.store);
-  if (!base) return f.wrong("store", base.error().what);
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   const std::string what = o.words.front();
   if (auto code = refuse_unless_adding(f, what, {"extract", "list", "list-column", "list-exact"})) {
@@ -299,7 +296,8 @@ int run_standing(const std::vector<std::string>& args) {
     rule = std::move(std::get<standing::transfer_rule>(read));
   }
   command_caller self(world.env(), o.who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, o.store);
+  if (!base) return exit_error;
   const http::client by(self.env());
   auto work = rule ? add_transfer(by, *base, o.words[1], std::move(*rule), o.asked.pattern.list,
                                   o.replace, o.json)

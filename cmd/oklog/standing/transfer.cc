@@ -5,14 +5,13 @@
 #include <cstdlib>
 #include <string>
 
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/coverage_print.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/progress.h"
 #include "cmd/oklog/standing/standing_flags.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/typed_time.h"
 #include "cmd/oklog/verbs.h"
 #include "features/standing/node/transfer.h"
@@ -231,11 +230,10 @@ int run_in_foreground(const flags& f, transfer_options& o, node::transfer_config
   if (auto code = read_range(f, o, world.env().clock.now(), c)) return *code;
   if (auto code = read_list(f, o.asked.pattern, world.env().fs)) return *code;
   c.question = question_of(o.asked);
-  const auto base = store_url(o.store);
-  if (!base) return f.wrong("store", base.error().what);
-  c.node = *base;
   command_caller self(world.env(), o.who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, o.store);
+  if (!base) return exit_error;
+  c.node = *base;
   auto directory = directory_of(o, c);
   if (!directory) return f.wrong("state", directory.error().what);
   c.directory = std::move(*directory);

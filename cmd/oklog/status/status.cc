@@ -3,7 +3,7 @@
 #include <unistd.h>
 
 #include "cmd/oklog/ask_cluster.h"
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/status/agent_screen.h"
@@ -93,11 +93,12 @@ int run_status_command(const std::vector<std::string>& args, status_options o) {
   }
   // An empty shell variable must not widen the selection to all subjects.
   if (subjects == std::vector<std::string>{""}) return f.wrong("dismiss", "the subject is empty");
-  const auto base = store_url(of_agent ? agent : store);
-  if (!base) return f.wrong(of_agent ? "agent" : "store", base.error().what);
+  if (const auto url = store_url(agent); of_agent && !url)
+    return f.wrong("agent", url.error().what);
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   command_caller self(world.env(), who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, of_agent ? agent : store);
+  if (!base) return exit_error;
   const auto interrupted = [](int) { std::_Exit(exit_failed); };
   if (of_agent) return world.run(show_agent(self.env(), *base, o), interrupted);
   if (!dismisses) return world.run(show(self, *base, o), interrupted);

@@ -3,12 +3,11 @@
 #include <algorithm>
 
 #include "cmd/oklog/ask_cluster.h"
-#include "cmd/oklog/command_caller.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/progress.h"
-#include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
 #include "cmd/oklog/verify/verify_bucket.h"
 #include "oklog/api/catalogue_api.h"
@@ -139,11 +138,10 @@ int run_verify(const std::vector<std::string>& args) {
   if (auto code = f.parse(args)) return *code;
   if (o.rate < api::verify_rate_min)
     return f.wrong("rate", "must be at least 65536 bytes per second");
-  const auto base = store_url(o.store);
-  if (!base) return f.wrong("store", base.error().what);
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   command_caller self(world.env(), o.who);
-  if (auto code = self.begin(f, *base)) return *code;
+  const auto base = choose_store(f, self, o.store);
+  if (!base) return exit_error;
   return world.run(verify(self.env(), o, *base), [](int) { std::_Exit(exit_failed); });
 }
 
