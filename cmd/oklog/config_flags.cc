@@ -18,6 +18,7 @@ namespace {
 
 constexpr std::string_view config_flag = "config";
 constexpr const char* expand_flag = "config.expand-env";
+constexpr const char* config_check_flag = "config.check";
 
 // If a node lost one of these settings, it could delete lines, start without its data, or allow
 // anyone access. A name that ends with a dot stands for all flags with that prefix.
@@ -92,12 +93,13 @@ std::shared_ptr<const input::variable_values> first_environment() {
 using typed_flags = std::map<std::string, std::string>;
 
 // As for every flag, the command line overrides the file, and the file overrides the environment.
-bool wants_expansion(const std::string& text, const typed_flags& typed, const flags& known) {
-  if (typed.contains(expand_flag)) return is_switched_on(typed.at(expand_flag));
-  const char* const variable = std::getenv(known.variable(expand_flag).c_str());
+bool is_early_switch_on(const char* name, const std::vector<input::config_flag>& in_file,
+                        const typed_flags& typed, const flags& known) {
+  if (typed.contains(name)) return is_switched_on(typed.at(name));
+  const char* const variable = std::getenv(known.variable(name).c_str());
   std::string value = variable != nullptr ? variable : "";
-  for (const input::config_flag& f : input::peek_flags(text)) {
-    if (known.spelt(f.name) == expand_flag) value = f.value;
+  for (const input::config_flag& f : in_file) {
+    if (known.spelt(f.name) == name) value = f.value;
   }
   return is_switched_on(value);
 }
@@ -129,11 +131,9 @@ result<> take_settings(const std::string& path, const input::agent_config& confi
     std::vector<std::string>& values = to.settings[name];
     if (!known.is_repeatable(name) && !values.empty()) {
       // A later file of a directory may override an earlier one on purpose.
-      if (last_file[name] == f.file) {
-        say(known.verb().c_str(),
-            "warning: " + place_of_setting(path, f) +
-                " accepts only one value, so the last one is used",
-            exit_done);
+      if (last_file[name] == f.file && values.back() != f.value) {
+        to.mistakes.push_back(place_of_setting(path, f) +
+                              " accepts only one value, but has several. Remove all but one");
       }
       values.clear();
     }
@@ -170,7 +170,9 @@ result<> read_config_file(const std::string& path, const typed_flags& typed, fla
                           bool reads_inputs, configured_words& to) {
   TRY_LET(const std::string text, text_of_config(path));
   to.variables.local = true;
-  if (wants_expansion(text, typed, known)) to.variables.values = first_environment();
+  if (is_early_switch_on(expand_flag, input::peek_flags(text), typed, known)) {
+    to.variables.values = first_environment();
+  }
   const auto config = input::read_config(text, to.variables);
   if (!config) return with_context(path, config.error());
   to.has_inputs = config->inputs() > 0;
@@ -180,10 +182,17 @@ result<> read_config_file(const std::string& path, const typed_flags& typed, fla
                     ": this file defines inputs, which only `oklog forward` and `oklog "
                     "ingeststore` support. Remove the inputs, or use one of those commands");
   }
-  TRY(take_settings(path, *config, known, reads_inputs, to));
+  const std::string place = path + ": ";
+  for (const std::string& mistake : config->mistakes) to.mistakes.push_back(place + mistake);
+  const result<> taken = take_settings(path, *config, known, reads_inputs, to);
+  const bool checks =
+      reads_inputs && is_early_switch_on(config_check_flag, config->flags, typed, known);
+  if (!to.mistakes.empty() && (checks || !taken)) return fail(errc::invalid, to.mistakes.front());
+  TRY(taken);
   to.doubts = config->doubts;
   // Add the warnings to flag errors, because an invalid flag ends the process before it has a log.
   for (const std::string& doubt : to.doubts) known.add_to_errors("Note: " + doubt);
+  if (!to.mistakes.empty()) known.add_to_errors("Note: " + to.mistakes.front());
   for (const auto& [name, value] : typed) {
     if (name != config_flag && !known.is_repeatable(name)) to.overridden.insert(name);
   }

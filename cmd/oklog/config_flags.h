@@ -19,6 +19,7 @@ struct configured_words {
   std::map<std::string, std::vector<std::string>> settings;  // The file's values, by flag.
   std::set<std::string> overridden;  // Settings that the command line overrides.
   std::vector<std::string> doubts;   // Warnings to be logged.
+  std::vector<std::string> mistakes;  // See input::agent_config.
   input::config_variables variables;
 };
 
@@ -26,7 +27,7 @@ struct configured_words {
 // in `known`, to which this adds -config.expand-env and the number of preset arguments. If
 // `reads_inputs` is true, the file may also define inputs. Fails with errc::invalid, naming the
 // file and line, if the file is unreadable or invalid, or if an important setting exists only in a
-// skipped leftover file.
+// skipped leftover file. With -config.check, it also fails if the file has a mistake.
 result<configured_words> with_config(const std::vector<std::string>& args, flags& known,
                                      bool reads_inputs);
 

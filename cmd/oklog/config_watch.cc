@@ -57,6 +57,7 @@ config_watch::config_watch(env::environment env, const flags& f, configured_word
       read_(std::move(read)),
       asked_(env.loop) {
   of_text_.doubts = running_.doubts;
+  of_text_.mistakes = running_.mistakes;
   for (const char* flag : flags_of_files_read_once) {
     const std::string path = f.value(flag).value_or("");
     if (path.empty()) continue;
@@ -84,6 +85,9 @@ void config_watch::reload() {
 std::string config_watch::agent_warning() const {
   if (!state_.error.empty()) {
     return "the configuration is invalid, so this agent would fail to restart: " + state_.error;
+  }
+  if (!mistake_.empty()) {
+    return "the configuration has a mistake, so it may be misread and is not reloaded: " + mistake_;
   }
   if (state_.needs_restart.empty()) return "";
   return "restart this agent to apply these changed settings: " + state_.needs_restart;
@@ -124,7 +128,8 @@ config_watch::findings config_watch::compare() const {
   const captured_messages messages;
   configured_words now;
   if (read_(now)) return {messages.last(), {}, {}};
-  findings found{"", changed_settings(running_, now), std::move(now.doubts)};
+  findings found{"", changed_settings(running_, now), std::move(now.doubts),
+                 std::move(now.mistakes)};
   if (now.has_inputs && !has_agent_) found.changed.emplace_back("inputs");
   return found;
 }
@@ -142,13 +147,21 @@ void config_watch::report(const findings& found, bool forced) {
   for (const std::string& name : found.changed) {
     now.needs_restart.append(now.needs_restart.empty() ? "" : ", ").append(name);
   }
-  if (now == state_ && !forced) return;
+  const std::string mistake =
+      found.mistakes.empty() ? "" : excerpt(found.mistakes[0], config_error_bytes_max);
+  if (now == state_ && mistake == mistake_ && !forced) return;
   state_ = now;
+  mistake_ = mistake;
   if (!now.error.empty()) {
     env_.log.error(
         "the configuration is invalid, so the previous settings remain in effect. Fix it before "
         "restarting, or the restart will fail",
         {{"why", now.error}});
+  } else if (!mistake.empty()) {
+    for (const std::string& one : found.mistakes) {
+      env_.log.warn("the configuration has a mistake, so it may be misread and is not reloaded",
+                    {{"why", one}});
+    }
   } else if (!now.needs_restart.empty()) {
     env_.log.warn("changed settings take effect only after a restart",
                   {{"settings", now.needs_restart}});

@@ -43,6 +43,7 @@ class config_watch {
     std::string error;
     std::vector<std::string> changed;
     std::vector<std::string> doubts;
+    std::vector<std::string> mistakes = {};
   };
 
   env::awaitable<void> watch();
@@ -59,6 +60,7 @@ class config_watch {
   findings of_text_;
   std::vector<std::string> logged_doubts_;
   node::config_state state_;
+  std::string mistake_;
   env::event asked_;
   bool forced_ = false;
 };

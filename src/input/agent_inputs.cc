@@ -235,6 +235,10 @@ class combined_inputs final : public agent_inputs {
 
   env::awaitable<void> take_config(const std::string& text) {
     auto read = read_config(text, config_.variables);
+    // Other sources reject mistakes themselves, except in the config that the agent starts with.
+    if (read && !read->mistakes.empty() && source_->is_local()) {
+      read = fail(errc::invalid, read->mistakes.front());
+    }
     if (!read) {
       if (!source_->has_flags()) {
         env_.log.error("the config is invalid; keeping the previous config",
@@ -253,6 +257,7 @@ class combined_inputs final : public agent_inputs {
       read->doubts.emplace_back(
           "only inputs are read from etcd, so the other settings are ignored");
     }
+    read->doubts.insert(read->doubts.end(), read->mistakes.begin(), read->mistakes.end());
     config_ = std::move(*read);
     log_doubts();
     const bool changed = co_await apply();
@@ -325,33 +330,28 @@ result<std::unique_ptr<agent_inputs>> make_agent_inputs(env::environment env,
   return std::unique_ptr<agent_inputs>(std::move(made));
 }
 
-namespace {
-
-result<agent_config> read_given_text(const given_input& given) {
-  YAML::Node node = YAML::Load(given.text);
-  if (!node.IsMap()) {
+result<agent_config> read_given(const given_input& given) {
+  if (given.text.empty()) return agent_config();
+  // The text is generated JSON that the cluster has accepted, so it is not checked for mistakes.
+  TRY_LET(yaml_file file, load_yaml(given.text));
+  file.documents.resize(1);
+  yaml_node& node = file.documents.front();
+  if (!node.is_map()) {
     return wrong(node, given.name, "expected an input, such as {\"path\": \"/var/log/*.log\"}");
   }
-  if (node["name"] && node["name"].Scalar() != given.name) {
+  if (node["name"] && node["name"].text != given.name) {
     return wrong(node["name"], part_of(given.name, "name"),
                  "this name differs from the name that the input already has");
   }
-  node["name"] = given.name;
+  if (!node["name"]) {
+    yaml_entry& name = node.entries.emplace_back();
+    name.key.text = "name";
+    name.value.type = yaml_node::kind::scalar;
+    name.value.text = given.name;
+  }
   agent_config out;
   TRY(read_entry(node, given.name, out));
   return out;
-}
-
-}  // namespace
-
-result<agent_config> read_given(const given_input& given) {
-  if (given.text.empty()) return agent_config();
-  // yaml-cpp throws exceptions, which must not escape from this function.
-  try {
-    return read_given_text(given);
-  } catch (const YAML::Exception& e) {
-    return fail(errc::invalid, "line " + std::to_string(e.mark.line + 1) + ": " + e.msg);
-  }
 }
 
 namespace {

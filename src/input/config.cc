@@ -12,34 +12,20 @@
 namespace oklog::input {
 namespace {
 
-constexpr std::string_view hard_space = "\xc2\xa0";
-
-// Warns about duplicate keys, except for `path` and `paths`, which may be repeated.
-result<> check_keys(const YAML::Node& node, const std::string& where, agent_config& to) {
-  if (!node.IsMap()) return {};
-  std::set<std::string> keys;
-  for (const auto& entry : node) {
-    const std::string key = entry.first.IsScalar() ? entry.first.Scalar() : "";
-    if (const char* why = wrong_key(key)) return wrong(entry.first, where, why);
-    if (keys.insert(key).second || key == "path" || key == "paths") continue;
-    to.doubts.push_back(wrong(entry.first, part_of(where, key),
-                              "this key appears twice, so only the last value is used")
-                            .what);
-  }
-  return {};
+// An input reads all of its paths. Only the command knows which of its flags may be repeated.
+bool may_repeat_key(std::size_t depth, std::string_view key) {
+  return depth == 0 || key == "path" || key == "paths";
 }
 
 // `names` holds the names of all inputs that have been parsed so far.
-result<> read_inputs(const YAML::Node& node, agent_config& to, std::set<std::string>& names) {
-  if (!node.IsSequence())
-    return wrong(node, "inputs", "expected a list of inputs, each with a path");
+result<> read_inputs(const yaml_node& node, agent_config& to, std::set<std::string>& names) {
+  if (!node.is_list()) return wrong(node, "inputs", "expected a list of inputs, each with a path");
   std::size_t number = 0;
-  for (const YAML::Node& one : node) {
+  for (const yaml_node& one : node.items) {
     const std::string where = "inputs[" + std::to_string(number++) + "]";
-    TRY(check_keys(one, where, to));
     TRY(read_entry(one, where, to));
-    if (!one.IsMap() || !one["name"]) continue;
-    const std::string name = one["name"].Scalar();
+    if (!one.is_map() || !one["name"]) continue;
+    const std::string name = one["name"].text;
     if (!names.insert(name).second) {
       return wrong(one["name"], part_of(where, "name"), "duplicate input name \"" + name + "\"");
     }
@@ -47,23 +33,22 @@ result<> read_inputs(const YAML::Node& node, agent_config& to, std::set<std::str
   return {};
 }
 
-result<> read_flag(const std::string& name, const YAML::Node& node, agent_config& to) {
-  const int line = node.Mark().line + 1;
-  if (node.IsMap() && name == "label") {  // label: {env: prod}
+result<> read_flag(const std::string& name, const yaml_node& node, agent_config& to) {
+  const int line = node.line;
+  if (node.is_map() && name == "label") {  // label: {env: prod}
     TRY_LET(const std::vector<label> all, read_labels(node, name));
     for (const label& l : all) to.flags.push_back({name, l.name + "=" + l.value, line});
     return {};
   }
-  if (node.IsMap() && name == "topic") return read_topic(node, name).error();
-  if (node.IsMap()) {  // tls: {ca: FILE}
-    for (const auto& entry : node) {
-      TRY_LET(const std::string key, read_word(entry.first, name));
-      TRY_LET(const std::string value, read_word(entry.second, part_of(name, key)));
-      to.flags.push_back({part_of(name, key), value, entry.first.Mark().line + 1});
+  if (node.is_map() && name == "topic") return read_topic(node, name).error();
+  if (node.is_map()) {  // tls: {ca: FILE}
+    for (const auto& entry : node.entries) {
+      TRY_LET(const std::string key, read_word(entry.key, name));
+      TRY_LET(const std::string value, read_word(entry.value, part_of(name, key)));
+      to.flags.push_back({part_of(name, key), value, entry.key.line});
     }
     return {};
   }
-  if (node.IsNull()) return wrong(node, name, "expected a value");
   TRY_LET(const std::vector<std::string> words, read_words(node, name));
   const bool ingester = name == "ingesters" || name == "ingester";
   for (const std::string& word : words) {
@@ -72,23 +57,22 @@ result<> read_flag(const std::string& name, const YAML::Node& node, agent_config
   return {};
 }
 
-result<> read_document(const YAML::Node& all, agent_config& out, std::set<std::string>& names) {
-  if (all.IsNull()) return {};
-  if (all.IsSequence()) return read_inputs(all, out, names);  // This is LogAgent's format.
-  if (!all.IsMap())
+result<> read_document(const yaml_node& all, agent_config& out, std::set<std::string>& names) {
+  if (all.is_null()) return {};
+  if (all.is_list()) return read_inputs(all, out, names);  // This is LogAgent's format.
+  if (!all.is_map())
     return wrong(all, "the file", "expected a YAML mapping with keys such as inputs:");
   if (all["senders"] || all["reader"]) {
     return wrong(all, "the file",
                  "this looks like a logkit runner config, which oklog cannot read. An oklog input "
                  "looks like {path: /var/log/*.log, topic: web}");
   }
-  for (const auto& entry : all) {
-    const std::string name = entry.first.Scalar();
-    if (const char* why = wrong_key(name)) return wrong(entry.first, name, why);
+  for (const auto& entry : all.entries) {
+    const std::string name = entry.key.text;
     if (name == "inputs") {
-      TRY(read_inputs(entry.second, out, names));
+      TRY(read_inputs(entry.value, out, names));
     } else {
-      TRY(read_flag(name, entry.second, out));
+      TRY(read_flag(name, entry.value, out));
     }
   }
   return {};
@@ -128,7 +112,6 @@ bool is_ini(std::string_view text) {
   return false;
 }
 
-// yaml-cpp throws exceptions, which must not escape from this function.
 result<> read_config_part(const config_part& part, agent_config& to, std::set<std::string>& names) {
   if (is_ini(part.text)) {
     return fail(errc::invalid,
@@ -137,15 +120,15 @@ result<> read_config_part(const config_part& part, agent_config& to, std::set<st
                 "-config 'etcd://HOST:2379/logagent/%s/collect_config'");
   }
   const std::size_t flags_before = to.flags.size();
-  try {
-    TRY_LET(const std::vector<YAML::Node> documents, load_yaml(std::string(part.text)));
-    for (const YAML::Node& document : documents) {
-      TRY(apply_variables(document, part.file, to));
-      TRY(read_document(document, to, names));
-    }
-  } catch (const YAML::Exception& e) {
-    return not_yaml(part.text, e.mark.line, e.msg);
+  TRY_LET(yaml_file file, load_yaml(std::string(part.text), may_repeat_key));
+  for (yaml_node& document : file.documents) {
+    result<> read = apply_variables(document, part.file, to);
+    if (read) read = read_document(document, to, names);
+    // A mistake is the likely cause of the error.
+    if (!read) return file.mistakes.empty() ? read : fail(errc::invalid, file.mistakes.front());
   }
+  const std::string place = part.file.empty() ? "" : std::string(part.file) + ": ";
+  for (const std::string& mistake : file.mistakes) to.mistakes.push_back(place + mistake);
   for (std::size_t i = flags_before; i < to.flags.size(); ++i) to.flags[i].file = part.file;
   return {};
 }
@@ -183,44 +166,13 @@ result<agent_config> read_config(std::string_view text, const config_variables& 
 std::vector<config_flag> peek_flags(std::string_view text) {
   agent_config out;
   for (const config_part& part : parts_of(text)) {
-    try {
-      const auto documents = load_yaml(std::string(part.text));
-      if (!documents) continue;
-      for (const YAML::Node& document : *documents) {
-        if (!document.IsMap()) continue;
-        for (const auto& entry : document) (void)read_flag(entry.first.Scalar(), entry.second, out);
-      }
-    } catch (const YAML::Exception&) {
-      continue;
+    const auto file = load_yaml(std::string(part.text));
+    if (!file) continue;
+    for (const yaml_node& document : file->documents) {
+      for (const auto& entry : document.entries) (void)read_flag(entry.key.text, entry.value, out);
     }
   }
   return std::move(out.flags);
-}
-
-const char* wrong_key(std::string_view key) {
-  const bool found = key.find(hard_space) != key.npos;
-  return found ? "the line contains a non-breaking space, probably copied from a web page. Replace "
-                 "it with a normal space"
-               : nullptr;
-}
-
-error not_yaml(std::string_view text, int line, std::string why) {
-  std::string_view before;
-  std::string_view here;
-  for (int i = 0; i <= line; ++i) {
-    before = here;
-    here = take_until(text, '\n');
-  }
-  const std::size_t word = here.find_first_not_of(" \t");
-  if (here.substr(0, word).find('\t') != here.npos) {
-    why = "the line is indented with a tab, but YAML requires spaces";
-  } else if (wrong_key(here) != nullptr || wrong_key(before) != nullptr) {
-    if (wrong_key(here) == nullptr) --line;
-    why = wrong_key("\xc2\xa0");
-  } else if (here.starts_with("```")) {
-    why = "the line is a Markdown code fence that was copied with the config. Remove it";
-  }
-  return fail(errc::invalid, "line " + std::to_string(line + 1) + ": " + why);
 }
 
 std::string parse_multiline(std::string_view word) {

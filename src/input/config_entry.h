@@ -1,8 +1,6 @@
 // Parses an entry of `inputs`, from a config or from the fleet.
 #pragma once
 
-#include <yaml-cpp/yaml.h>
-
 #include <string>
 #include <vector>
 
@@ -13,10 +11,10 @@
 namespace oklog::input {
 
 // `where` names the entry in messages. On failure, the `invalid` error gives the line and key.
-result<> read_entry(const YAML::Node& node, const std::string& where, agent_config& to);
+result<> read_entry(const yaml_node& node, const std::string& where, agent_config& to);
 
 // Parses an entry such as {journal: this, unit: nginx} into one rule for each journal it names.
-result<std::vector<journal_rule>> read_journal_rules(const YAML::Node& node,
+result<std::vector<journal_rule>> read_journal_rules(const yaml_node& node,
                                                      const std::string& where);
 
 // Returns one input for each journal that the rules name.

@@ -1,6 +1,6 @@
 #include "input/config_variables.h"
 
-#include <set>
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -10,7 +10,6 @@
 namespace oklog::input {
 namespace {
 
-constexpr int config_depth_max = 8;  // No valid config is nested more deeply.
 constexpr std::size_t variable_warnings_max = 20;
 
 bool is_variable_char(char c) {
@@ -69,29 +68,24 @@ class variable_walk {
  public:
   variable_walk(std::string_view file, agent_config& to) : file_(file), to_(to) {}
 
-  result<> visit(const YAML::Node& node, int depth) {
-    // A YAML alias can repeat a node, even inside itself, so visit each node only once.
-    const bool first = seen_.emplace(node.Mark().pos, static_cast<int>(node.Type())).second;
-    if (!first || depth > config_depth_max) return {};
-    if (node.IsScalar()) return visit_value(node);
-    for (const auto& entry : node) {
-      if (node.IsSequence()) {
-        TRY(visit(entry, depth + 1));
-      } else if (entry.first.Scalar() != "exec") {
-        TRY(visit(entry.second, depth + 1));
-      }
+  result<> visit(yaml_node& node) {
+    for (yaml_node& item : node.items) {
+      TRY(visit(item));
     }
-    return {};
+    for (yaml_entry& entry : node.entries) {
+      if (entry.key.text == "exec") continue;
+      TRY(visit(entry.value));
+    }
+    return visit_value(node);
   }
 
  private:
-  // A YAML::Node is a handle, so assigning to this copy changes the document.
-  result<> visit_value(YAML::Node node) {
-    const std::string_view variable = find_variable(node.Scalar());
+  result<> visit_value(yaml_node& node) {
+    const std::string_view variable = find_variable(node.text);
     if (variable.empty()) return {};
-    const std::string line = "line " + std::to_string(node.Mark().line + 1);
+    const std::string line = "line " + std::to_string(node.line);
     if (to_.variables.values) {
-      const auto expanded = expand_variables(node.Scalar(), *to_.variables.values);
+      const auto expanded = expand_variables(node.text, *to_.variables.values);
       if (!expanded) return with_context(line, expanded.error());
       // An empty value turns off settings such as `access`, which is rarely intended.
       if (expanded->empty() && variable.find(":-") == variable.npos) {
@@ -99,7 +93,7 @@ class variable_walk {
         warn(line, "the value is empty because the environment variable " + name +
                        " is empty. If this is intended, write ${" + name + ":-}");
       }
-      node = *expanded;
+      node.text = *expanded;
     } else {
       warn(line, why_literal(variable, to_.variables));
     }
@@ -107,21 +101,21 @@ class variable_walk {
   }
 
   void warn(const std::string& line, const std::string& what) {
-    if (++warnings_ > variable_warnings_max) return;
     const std::string place = file_.empty() ? line : std::string(file_) + ": " + line;
-    to_.doubts.push_back(place + ": " + what);
+    const std::string doubt = place + ": " + what;
+    if (std::ranges::count(to_.doubts, doubt) > 0) return;  // An alias repeats the value.
+    if (++warnings_ <= variable_warnings_max) to_.doubts.push_back(doubt);
   }
 
   std::string_view file_;
   agent_config& to_;
-  std::set<std::pair<int, int>> seen_;
   std::size_t warnings_ = 0;
 };
 
 }  // namespace
 
-result<> apply_variables(const YAML::Node& document, std::string_view file, agent_config& to) {
-  return variable_walk(file, to).visit(document, 0);
+result<> apply_variables(yaml_node& document, std::string_view file, agent_config& to) {
+  return variable_walk(file, to).visit(document);
 }
 
 error with_variable_hint(error why, std::string_view text, const config_variables& variables) {

@@ -1,10 +1,9 @@
 // Handles `${NAME}` in the values of a config.
 #pragma once
 
-#include <yaml-cpp/yaml.h>
-
 #include <string_view>
 
+#include "input/yaml.h"
 #include "oklog/input/config.h"
 
 namespace oklog::input {
@@ -12,7 +11,7 @@ namespace oklog::input {
 // Expands a document's variables if `to.variables` has values, and otherwise adds warnings to
 // `to.doubts`. Only values change, so a variable cannot alter the document's structure. Commands
 // (`exec`) are left for the shell to expand. `file` is the name within a config directory, if any.
-result<> apply_variables(const YAML::Node& document, std::string_view file, agent_config& to);
+result<> apply_variables(yaml_node& document, std::string_view file, agent_config& to);
 
 // Adds a hint to an error such as "line 3: ..." if that line of `text` contains a variable.
 error with_variable_hint(error why, std::string_view text, const config_variables& variables);

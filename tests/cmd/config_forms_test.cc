@@ -2,17 +2,17 @@
 #include <catch2/catch.hpp>
 #include <random>
 
-#include <yaml-cpp/yaml.h>
-
 #include "cmd/oklog/config/files.h"
+#include "input/yaml.h"
 
 using namespace oklog;
 
 TEST_CASE("config: any text survives a round trip through YAML") {
-  const std::vector<std::string> pieces{
-      "a",      "7",    "5m",   " ",    "\n", "\t", "\r",     ": ",     " #",     "'",     "\"",
-      "\\",     "- ",   "null", "true", "~",  "{",  "[",      "!",      "%",      "...",   "---",
-      "\x1b[m", "\x7f", "中",   "😀",    ":",  "|",  "\u0085", "\u00a0", "\u2028", "\ufeff"};
+  const std::vector<std::string> pieces{"a",      "7",      "5m",     " ",      "\n", "\t", "\r",
+                                        ": ",     " #",     "'",      "\"",     "\\", "- ", "null",
+                                        "true",   "~",      "{",      "[",      "!",  "%",  "...",
+                                        "---",    "\x1b[m", "\x7f",   "中",     "😀",  ":",  "|",
+                                        "\u0085", "\u00a0", "\u2028", "\ufeff", "\b", "\f", "C:"};
   std::mt19937 random(GENERATE(1U, 2U, 3U));
   for (int round = 0; round < 2000; ++round) {
     std::string text;
@@ -25,10 +25,13 @@ TEST_CASE("config: any text survives a round trip through YAML") {
     all["alerts"] = ordered_json::array({object, object});
     const std::string yaml = cmd::config_yaml(all);
     INFO(yaml);
-    for (const YAML::Node& read : YAML::Load(yaml)["alerts"]) {
-      REQUIRE(read["one"].Scalar() == text);
-      REQUIRE(read["many"][1].Scalar() == text);
-      REQUIRE(read["last"].Scalar() == text);
+    const auto documents = input::load_yaml_strictly(yaml);
+    REQUIRE(documents);
+    REQUIRE(documents->at(0)["alerts"].items.size() == 2);
+    for (const input::yaml_node& read : documents->at(0)["alerts"].items) {
+      REQUIRE(read["one"].text == text);
+      REQUIRE(read["many"].items.at(1).text == text);
+      REQUIRE(read["last"].text == text);
     }
   }
 }

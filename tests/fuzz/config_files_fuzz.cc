@@ -1,6 +1,8 @@
-// Fuzzes the YAML files of `oklog config`, and their conversion to the cluster's documents.
+// Fuzzes the YAML loader and its readers, and the conversion of files to the cluster's documents.
 #include "cmd/oklog/config/files.h"
+#include "input/yaml.h"
 #include "oklog/base/assert.h"
+#include "oklog/input/config.h"
 #include "testing/sim/disk.h"
 
 namespace {
@@ -24,6 +26,17 @@ void check_message(const std::string& message) {
   ASSERT(message.find('\x1b') == message.npos, "the error cannot control a terminal");
 }
 
+void check_loader(const std::string& text) {
+  const auto file = input::load_yaml(text);
+  for (const std::string& message : file ? file->mistakes : std::vector{file.error().what}) {
+    ASSERT(message.starts_with("line "), "the message has a line number");
+  }
+  const auto config = input::read_config(text);
+  if (!config || text.starts_with(input::config_part_mark)) return;
+  ASSERT(file.has_value(), "an agent accepts only what the loader accepts");
+  ASSERT(config->mistakes.empty() || !file->mistakes.empty(), "an agent is never stricter");
+}
+
 // Exports the object as YAML, which must be read back as the same object.
 void check_export(const typed_object& typed) {
   ordered_json form = typed.form;
@@ -39,7 +52,9 @@ void check_export(const typed_object& typed) {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  const config_files read = read_yaml({reinterpret_cast<const char*>(data), size});
+  const std::string text(reinterpret_cast<const char*>(data), size);
+  check_loader(text);
+  const config_files read = read_yaml(text);
   for (const std::string& mistake : read.mistakes) check_message(mistake);
   const standing::receivers receivers{{"chat", {{"https://chat.example/hook"}, {}}}};
   for (const typed_object& typed : read.objects) {

@@ -93,7 +93,7 @@ TEST_CASE("config: common copy-and-paste mistakes get a specific explanation", "
             .ends_with("the line contains a non-breaking space, probably copied from a web page. "
                        "Replace it with a normal space"));
   CHECK(complaint("inputs:\n  - path: /a\n    \xc2\xa0topic: a\n")
-            .starts_with("line 3: inputs[0]: "));
+            .starts_with("line 3: the line contains a non-breaking space"));
   CHECK(complaint("```yaml\ninputs:\n  - path: /a\n```\n") ==
         "line 1: the line is a Markdown code fence that was copied with the config. Remove it");
   CHECK(complaint("{\"inputs\": []}\n,\n") ==
@@ -102,9 +102,8 @@ TEST_CASE("config: common copy-and-paste mistakes get a specific explanation", "
       read_config("inputs:\n  - path: /a\n    topic: a\n    path: /b\n    topic: b\n");
   REQUIRE(twice);
   CHECK(twice->files[0].paths.size() == 2);
-  CHECK(twice->doubts ==
-        std::vector<std::string>{
-            "line 5: inputs[0].topic: this key appears twice, so only the last value is used"});
+  CHECK(twice->files[0].topic == "b");
+  CHECK(twice->mistakes == std::vector<std::string>{"line 5: topic: this key appears twice"});
 }
 
 TEST_CASE("config: the multiline setting accepts all YAML spellings of true and false", "[input]") {

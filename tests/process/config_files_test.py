@@ -189,7 +189,7 @@ class Applying(ConfigCase):
                                (rule + "where: !user", ":4: where: a value that begins with ! must be in quotes"),
                                (rule + "q: a\n  where: 'a~('", ":5: alert x: where: "),
                                (rule + "q:\n\n  by: host", ":4: q: the value is missing"),
-                               (rule + "more-than: 2", ":4: more-than: duplicate key"),
+                               (rule + "more-than: 2", ":4: more-than: this key appears twice"),
                                (rule + "paused: true", ":4: paused: this is runtime state"),
                                (rule + "notify: nobody", ":4: alert x: notify: there is no receiver named nobody"),
                                (rule + "notify: {env: NO_SUCH_VARIABLE}", ":4: notify: the variable NO_SUCH_VARIABLE is missing"),

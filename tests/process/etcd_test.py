@@ -98,6 +98,8 @@ class ConfigInEtcd(oklog.Case):
         # An invalid or deleted config must not stop any input.
         self.etcd.put(key, '[{"path": "/x",\n "topik": "x"}]')
         self.said("line 2: inputs[0].topik")
+        self.etcd.put(key, "- path: '/x\n- path: /y\n")
+        self.said("line 1: path: the quote")
         self.etcd.delete(key)
         self.said("the config was removed from etcd")
         # Inputs also keep running if etcd compacts its history or is killed.

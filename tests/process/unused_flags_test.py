@@ -159,11 +159,10 @@ class UnusedFlags(oklog.Case):
         self.assertEqual((done.returncode, done.stdout), (0, "green tea\n"))
 
     def test_unused_settings_cause_a_warning_in_a_config_file_but_not_in_environment_variables(self) -> None:
-        config = self.private_file("agent.yaml", "kafka.group: a\nspool.size: 2MiB\nspool.size: 3MiB\n")
+        config = self.private_file("agent.yaml", "kafka.group: a\n")
         done = self.attempt(f"forward -config {config} -config.check")
         self.assertEqual(done.returncode, 0)
         self.assertIn("-kafka.group has no effect without -kafka", done.stderr)
-        self.assertIn("line 3: spool.size accepts only one value", done.stderr)
         self.assertEqual(self.attempt("grep tea {file}", OKLOG_FROM="5m").stderr, "")
 
 

@@ -1,11 +1,8 @@
 #include "cmd/oklog/agents/file.h"
 
-#include <yaml-cpp/yaml.h>
-
 #include <algorithm>
 
 #include "cmd/oklog/flags.h"
-#include "input/config_values.h"
 #include "oklog/base/json.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf8.h"
@@ -16,6 +13,8 @@
 namespace oklog::cmd {
 namespace {
 
+using input::yaml_node;
+
 constexpr int nesting_max = 20;
 // These keys control the rollout to agents, and are not settings of the input itself.
 constexpr std::string_view about_agents[] = {"tags",   "hosts",    "except", "percent",
@@ -25,14 +24,14 @@ bool is_about_agents(const std::string& key) {
   return std::find(std::begin(about_agents), std::end(about_agents), key) != std::end(about_agents);
 }
 
-error wrong_at(const YAML::Node& node, const std::string& what) {
-  return fail(errc::invalid, "line " + std::to_string(node.Mark().line + 1) + ": " + what);
+error wrong_at(const yaml_node& node, const std::string& what) {
+  return fail(errc::invalid, "line " + std::to_string(node.line) + ": " + what);
 }
 
 // Returns true for booleans and integers. Other values stay strings, so that they are not altered.
-bool is_plain_value(const YAML::Node& node) {
-  if (node.Tag() == "!") return false;  // The value is quoted.
-  const std::string& text = node.Scalar();
+bool is_plain_value(const yaml_node& node) {
+  if (!node.plain) return false;
+  const std::string& text = node.text;
   if (text == "true" || text == "false" || text == "0") return true;
   return all_digits(text) && text.size() <= 15 && text[0] != '0';
 }
@@ -40,35 +39,35 @@ bool is_plain_value(const YAML::Node& node) {
 // Converts YAML to JSON with every value on its original line, so that errors name the right lines.
 class json_in_lines {
  public:
-  result<> add(const YAML::Node& node, int depth = 0) {
+  result<> add(const yaml_node& node, int depth = 0) {
     if (depth > nesting_max || text_.size() > document::text_bytes_max) {
       return wrong_at(node, "this input is too large or nested too deeply");
     }
     go_to(node);
-    if (node.IsMap()) return add_map(node, depth);
-    if (node.IsSequence()) return add_list(node, depth);
-    if (!node.IsScalar()) {
+    if (node.is_map()) return add_map(node, depth);
+    if (node.is_list()) return add_list(node, depth);
+    if (!node.is_scalar()) {
       text_ += "null";
       return {};
     }
     if (is_plain_value(node)) {
-      text_ += node.Scalar();
+      text_ += node.text;
       return {};
     }
     return add_string(node);
   }
   // Adds only those keys of a map for which `wanted` returns true.
   template <class Wanted>
-  result<> add_members(const YAML::Node& node, int depth, Wanted wanted) {
+  result<> add_members(const yaml_node& node, int depth, Wanted wanted) {
     char before = '{';
-    for (const auto& entry : node) {
-      if (!wanted(entry.first.Scalar())) continue;
+    for (const auto& entry : node.entries) {
+      if (!wanted(entry.key.text)) continue;
       text_ += before;
       before = ',';
-      go_to(entry.first);
-      TRY(add_string(entry.first));
+      go_to(entry.key);
+      TRY(add_string(entry.key));
       text_ += ':';
-      TRY(add(entry.second, depth + 1));
+      TRY(add(entry.value, depth + 1));
     }
     text_ += before == '{' ? "{}" : "}";
     return {};
@@ -77,24 +76,24 @@ class json_in_lines {
   const std::string& text() const { return text_; }
 
  private:
-  void go_to(const YAML::Node& node) {
-    for (; line_ < node.Mark().line; ++line_) text_ += '\n';
+  void go_to(const yaml_node& node) {
+    for (; line_ < node.line; ++line_) text_ += '\n';
   }
-  result<> add_string(const YAML::Node& node) {
-    if (!valid_utf8(node.Scalar())) {
-      return wrong_at(node, "\"" + excerpt(node.Scalar(), 60) +
-                                "\" is not valid UTF-8. Save the file as UTF-8");
+  result<> add_string(const yaml_node& node) {
+    if (!valid_utf8(node.text)) {
+      return wrong_at(
+          node, "\"" + excerpt(node.text, 60) + "\" is not valid UTF-8. Save the file as UTF-8");
     }
-    text_ += json_text(json(node.Scalar()));
+    text_ += json_text(json(node.text));
     return {};
   }
-  result<> add_map(const YAML::Node& node, int depth) {
+  result<> add_map(const yaml_node& node, int depth) {
     return add_members(node, depth, [](const std::string&) { return true; });
   }
-  result<> add_list(const YAML::Node& node, int depth) {
+  result<> add_list(const yaml_node& node, int depth) {
     text_ += '[';
     bool first = true;
-    for (const YAML::Node& one : node) {
+    for (const yaml_node& one : node.items) {
       if (!first) text_ += ',';
       first = false;
       TRY(add(one, depth + 1));
@@ -104,11 +103,11 @@ class json_in_lines {
   }
 
   std::string text_;
-  int line_ = 0;
+  int line_ = 1;
 };
 
 // Validates the input in the same way as an agent does.
-result<> check_typed(const YAML::Node& node) {
+result<> check_typed(const yaml_node& node) {
   json_in_lines text;
   text.add_text("[");
   TRY(text.add_members(node, 0, [](const std::string& key) { return !is_about_agents(key); }));
@@ -128,29 +127,27 @@ result<> check_typed(const YAML::Node& node) {
 }
 
 // Adds the line number of the key that `why` begins with.
-error with_line(const YAML::Node& node, const std::string& why) {
+error with_line(const yaml_node& node, const std::string& why) {
   const std::string member = why.substr(0, why.find_first_of(":.[ "));
-  for (const auto& entry : node) {
-    if (entry.first.Scalar() == member) return wrong_at(entry.first, why);
+  for (const auto& entry : node.entries) {
+    if (entry.key.text == member) return wrong_at(entry.key, why);
   }
   return wrong_at(node, why);
 }
 
-result<typed_input> read_typed(const YAML::Node& node) {
-  if (!node.IsMap()) return wrong_at(node, "expected an input, such as {name: nginx, path: ...}");
+result<typed_input> read_typed(const yaml_node& node) {
+  if (!node.is_map()) return wrong_at(node, "expected an input, such as {name: nginx, path: ...}");
   typed_input out;
-  for (const auto& entry : node) {
-    const std::string key = entry.first.IsScalar() ? entry.first.Scalar() : "";
-    if (!out.members.insert(key).second)
-      return wrong_at(entry.first, key + ": this key appears twice");
-    if (const char* why = input::wrong_key(key)) return wrong_at(entry.first, why);
+  for (const auto& entry : node.entries) {
+    const std::string key = entry.key.text;
+    out.members.insert(key);
     // Reject an empty value, because an empty "percent:" would otherwise mean 100.
-    if (entry.second.IsNull()) return wrong_at(entry.first, key + ": this key has no value");
+    if (entry.value.is_null()) return wrong_at(entry.key, key + ": this key has no value");
   }
-  if (!node["name"] || !node["name"].IsScalar()) {
+  if (!node["name"] || !node["name"].is_scalar()) {
     return wrong_at(node, "name: every fleet input requires a name, such as name: nginx");
   }
-  out.name = node["name"].Scalar();
+  out.name = node["name"].text;
   if (!document::valid_name(out.name)) {
     return wrong_at(node["name"],
                     "name: use at most 64 letters, digits, \"_\", \".\" and \"-\", beginning with "
@@ -166,18 +163,18 @@ result<typed_input> read_typed(const YAML::Node& node) {
   return out;
 }
 
-result<> read_all_of(const YAML::Node& node, std::vector<typed_input>& to) {
-  if (node.IsNull()) return {};
-  if (node.IsMap() && node["inputs"]) {
-    for (const auto& entry : node) {
-      if (entry.first.Scalar() == "inputs") continue;
-      return wrong_at(entry.first, excerpt(entry.first.Scalar(), 60) +
-                                       ": this file may contain only inputs. Put this setting in "
-                                       "the agent's own configuration file");
+result<> read_all_of(const yaml_node& node, std::vector<typed_input>& to) {
+  if (node.is_null()) return {};
+  if (node.is_map() && node["inputs"]) {
+    for (const auto& entry : node.entries) {
+      if (entry.key.text == "inputs") continue;
+      return wrong_at(entry.key, excerpt(entry.key.text, 60) +
+                                     ": this file may contain only inputs. Put this setting in "
+                                     "the agent's own configuration file");
     }
     return read_all_of(node["inputs"], to);
   }
-  if (!node.IsSequence()) {
+  if (!node.is_list()) {
     TRY_LET(typed_input one, read_typed(node));
     const auto same = [&one](const typed_input& other) { return other.name == one.name; };
     if (std::any_of(to.begin(), to.end(), same)) {
@@ -186,8 +183,8 @@ result<> read_all_of(const YAML::Node& node, std::vector<typed_input>& to) {
     to.push_back(std::move(one));
     return {};
   }
-  for (const YAML::Node& one : node) {
-    if (one.IsSequence()) return wrong_at(one, "expected an input, not a list");
+  for (const yaml_node& one : node.items) {
+    if (one.is_list()) return wrong_at(one, "expected an input, not a list");
     TRY(read_all_of(one, to));
   }
   return {};
@@ -195,23 +192,15 @@ result<> read_all_of(const YAML::Node& node, std::vector<typed_input>& to) {
 
 }  // namespace
 
-result<typed_input> read_typed_input(const YAML::Node& node) {
+result<typed_input> read_typed_input(const yaml_node& node) {
   return read_typed(node);
 }
 
-result<std::vector<typed_input>> read_typed_inputs(std::string_view typed) {
-  std::string text(typed);
-  // Convert classic Mac OS line endings.
-  if (text.find('\n') == text.npos) std::replace(text.begin(), text.end(), '\r', '\n');
+result<std::vector<typed_input>> read_typed_inputs(std::string_view text) {
+  TRY_LET(const std::vector<yaml_node> documents, input::load_yaml_strictly(std::string(text)));
   std::vector<typed_input> all;
-  // yaml-cpp reports errors as exceptions, which must not escape this function.
-  try {
-    TRY_LET(const std::vector<YAML::Node> documents, input::load_yaml(text));
-    for (const YAML::Node& one : documents) {
-      TRY(read_all_of(one, all));
-    }
-  } catch (const YAML::Exception& e) {
-    return input::not_yaml(text, e.mark.line, e.msg);
+  for (const yaml_node& one : documents) {
+    TRY(read_all_of(one, all));
   }
   if (all.empty()) return fail(errc::invalid, "the file contains no inputs");
   return all;

@@ -11,10 +11,7 @@
 #include <vector>
 
 #include "features/fleet/input_document.h"
-
-namespace YAML {
-class Node;
-}
+#include "input/yaml.h"
 
 namespace oklog::cmd {
 
@@ -27,7 +24,7 @@ struct typed_input {
 // Each YAML document is an input, a list of inputs, or a map with such a list under `inputs`. On
 // failure, returns errc::invalid with the line, the key and the expected value.
 result<std::vector<typed_input>> read_typed_inputs(std::string_view text);
-// Reads one input. It fails like read_typed_inputs(), but yaml-cpp may also throw.
-result<typed_input> read_typed_input(const YAML::Node& node);
+// Reads one input. It fails like read_typed_inputs().
+result<typed_input> read_typed_input(const input::yaml_node& node);
 
 }  // namespace oklog::cmd

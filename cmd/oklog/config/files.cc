@@ -5,54 +5,53 @@
 #include <algorithm>
 #include <cstdlib>
 #include <iostream>
+#include <span>
 
 #include "cmd/oklog/agents/file.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/spelling.h"
-#include "input/config_values.h"
+#include "input/yaml.h"
 #include "oklog/api/hashed_files_api.h"
 #include "oklog/api/list_api.h"
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf16.h"
 #include "oklog/base/utf8.h"
-#include "oklog/input/config.h"
 #include "oklog/query/list_file.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
 namespace {
 
+using input::yaml_node;
+
 constexpr std::size_t yaml_bytes_max = std::size_t{32} << 20;
 constexpr int yaml_folder_depth_max = 8;
 
-error yaml_mistake(const YAML::Node& node, const std::string& why) {
-  return fail(errc::invalid, "line " + std::to_string(node.Mark().line + 1) + ": " + why);
+error yaml_mistake(const yaml_node& node, const std::string& why) {
+  return fail(errc::invalid, "line " + std::to_string(node.line) + ": " + why);
 }
 
-// Returns the key and adds it to `seen`. Fails if the key is unknown or has already been seen.
-result<std::string> known_key(const YAML::Node& node, const std::string& keys,
+// Returns the key and adds it to `seen`. Fails if the key is unknown.
+result<std::string> known_key(const yaml_node& node, const std::string& keys,
                               std::map<std::string, int>& seen) {
-  const std::string key = node.IsScalar() ? node.Scalar() : "";
-  if (!seen.emplace(key, node.Mark().line + 1).second && !key.empty()) {
-    return yaml_mistake(node, excerpt(key) + ": duplicate key");
-  }
+  const std::string key = node.text;
+  seen.emplace(key, node.line);
   const std::vector<std::string_view> words = split(trim(keys), ' ');
   const std::vector<std::string> known(words.begin(), words.end());
   if (std::ranges::count(known, key) > 0) return key;
-  if (const char* why = input::wrong_key(key)) return yaml_mistake(node, why);
   const std::vector<std::string> meant = names_meant(key, known);
   std::string hint = "Valid keys are: " + std::string(trim(keys));
   if (!meant.empty()) hint = "Did you mean \"" + meant.front() + "\"?";
   return yaml_mistake(node, "unknown key \"" + excerpt(key) + "\". " + hint);
 }
 
-result<> check_not_state(const YAML::Node& object) {
-  for (const auto& entry : object) {
-    const std::string key = entry.first.Scalar();
+result<> check_not_state(const yaml_node& object) {
+  for (const auto& entry : object.entries) {
+    const std::string key = entry.key.text;
     if (std::ranges::count(split("paused paused_until mutes switched percent resets", ' '), key) >
         0) {
-      return yaml_mistake(entry.first,
+      return yaml_mistake(entry.key,
                           key +
                               ": this is runtime state and cannot be set in a file. Change it with "
                               "`oklog alert`, `oklog standing` or `oklog agents`.");
@@ -61,27 +60,20 @@ result<> check_not_state(const YAML::Node& object) {
   return {};
 }
 
-// Errors give the line of `key`, because an empty YAML value has the next token's position.
-result<std::string> yaml_text(const YAML::Node& key, const YAML::Node& value) {
-  const std::string name = excerpt(key.Scalar());
-  if (value.Tag().size() > 1) {
-    return yaml_mistake(key, name + ": a value that begins with ! must be in quotes");
-  }
-  if (value.IsNull()) return yaml_mistake(key, name + ": the value is missing");
-  if (!value.IsScalar()) {
+result<std::string> yaml_text(const yaml_node& key, const yaml_node& value) {
+  const std::string name = excerpt(key.text);
+  if (value.is_null()) return yaml_mistake(key, name + ": " + input::yaml_value_missing);
+  if (!value.is_scalar()) {
     return yaml_mistake(key, name +
                                  ": expected a single value. Put it in quotes if it contains "
                                  "brackets or a colon followed by a space.");
   }
-  if (valid_utf8(value.Scalar())) return value.Scalar();
+  if (valid_utf8(value.text)) return value.text;
   return yaml_mistake(key, name + ": the value is not UTF-8. Save the file as UTF-8.");
 }
 
-std::vector<YAML::Node> yaml_values(const YAML::Node& value) {
-  if (!value.IsSequence()) return {value};
-  std::vector<YAML::Node> all;
-  for (const YAML::Node& one : value) all.push_back(one);
-  return all;
+std::span<const yaml_node> yaml_values(const yaml_node& value) {
+  return value.is_list() ? std::span(value.items) : std::span(&value, 1);
 }
 
 // Parses the objects in one YAML file. Every error message begins with "line N: ".
@@ -91,16 +83,9 @@ class config_reader {
       : fs_(fs), file_(std::move(file)), into_(into) {}
 
   void read(std::string bytes) {
-    std::string text = saved_text(std::move(bytes));
-    if (text.find('\n') == text.npos) std::ranges::replace(text, '\r', '\n');
-    std::erase(text, '\r');
-    try {
-      const auto documents = input::load_yaml(text);
-      if (!documents) return note(documents.error());
-      for (const YAML::Node& document : *documents) note(read_sections(document));
-    } catch (const YAML::Exception& e) {
-      note(input::not_yaml(text, e.mark.line, printable(e.msg)));
-    }
+    const auto documents = input::load_yaml_strictly(std::move(bytes));
+    if (!documents) return note(documents.error());
+    for (const yaml_node& document : *documents) note(read_sections(document));
   }
 
  private:
@@ -114,29 +99,29 @@ class config_reader {
     return path.starts_with('/') ? path : file_.substr(0, file_.rfind('/') + 1) + path;
   }
 
-  result<> read_sections(const YAML::Node& document) {
-    if (document.IsNull()) return {};
-    if (!document.IsMap()) return yaml_mistake(document, "expected a section such as `alerts:`");
+  result<> read_sections(const yaml_node& document) {
+    if (document.is_null()) return {};
+    if (!document.is_map()) return yaml_mistake(document, "expected a section such as `alerts:`");
     std::string sections;
     for (const config_kind& kind : config_kinds) sections.append(kind.section) += ' ';
     std::map<std::string, int> seen;
-    for (const auto& entry : document) {
-      TRY_LET(const std::string key, known_key(entry.first, sections, seen));
+    for (const auto& entry : document.entries) {
+      TRY_LET(const std::string key, known_key(entry.key, sections, seen));
       const config_kind& kind = *std::ranges::find(config_kinds, key, &config_kind::section);
-      if (entry.second.IsNull()) continue;
-      if (!entry.second.IsSequence()) {
-        return yaml_mistake(entry.first, key + ": expected a list whose items begin with `- " +
-                                             kind.name_key() + ":`");
+      if (entry.value.is_null()) continue;
+      if (!entry.value.is_list()) {
+        return yaml_mistake(entry.key, key + ": expected a list whose items begin with `- " +
+                                           kind.name_key() + ":`");
       }
-      for (const YAML::Node& one : entry.second) note(read_object(kind, one));
+      for (const yaml_node& one : entry.value.items) note(read_object(kind, one));
     }
     return {};
   }
 
-  result<> read_object(const config_kind& kind, const YAML::Node& node) {
+  result<> read_object(const config_kind& kind, const yaml_node& node) {
     const std::string name_key = kind.name_key();
     const error unnamed = yaml_mistake(node, "expected an object with a `" + name_key + "`");
-    if (!node.IsMap()) return unnamed;
+    if (!node.is_map()) return unnamed;
     TRY(check_not_state(node));
     typed_object object;
     object.kind = &kind;
@@ -145,7 +130,7 @@ class config_reader {
       TRY_LET(const typed_input typed, read_typed_input(node));
       object.form = parse_ordered_json(fleet::to_json(typed.is));
       object.name = typed.name;
-      object.lines[""] = node.Mark().line + 1;
+      object.lines[""] = node.line;
     } else {
       TRY(read_members(kind, node, object));
       object.name = text_in(object.form, name_key);
@@ -168,32 +153,32 @@ class config_reader {
     return {};
   }
 
-  result<> read_members(const config_kind& kind, const YAML::Node& node, typed_object& object) {
+  result<> read_members(const config_kind& kind, const yaml_node& node, typed_object& object) {
     const std::string name_key = &kind == &config_panel ? "" : kind.name_key();
     std::string keys = name_key;
     if (!kind.query.empty()) keys.append(" ").append(kind.query);
     keys.append(" ").append(kind.others);
     object.form = ordered_json::object();
-    object.lines[""] = node.Mark().line + 1;
-    for (const auto& entry : node) {
-      TRY_LET(const std::string key, known_key(entry.first, keys, object.lines));
+    object.lines[""] = node.line;
+    for (const auto& entry : node.entries) {
+      TRY_LET(const std::string key, known_key(entry.key, keys, object.lines));
       if (key == "panels") {
-        TRY(read_panels(entry.first, entry.second, object));
+        TRY(read_panels(entry.key, entry.value, object));
       } else if (key == "set") {
-        TRY(read_set(entry.first, entry.second, object.form["set"]));
+        TRY(read_set(entry.key, entry.value, object.form["set"]));
       } else if ((is_repeatable_key(key) && key != name_key) || key == "by") {
-        TRY(read_repeated(entry.first, entry.second, object.form));
+        TRY(read_repeated(entry.key, entry.value, object.form));
       } else {
-        TRY(read_single(entry.first, entry.second, object.form));
+        TRY(read_single(entry.key, entry.value, object.form));
       }
     }
     return {};
   }
 
-  result<> read_panels(const YAML::Node& key, const YAML::Node& value, typed_object& board) {
-    if (!value.IsSequence()) return yaml_mistake(key, "panels: expected a list");
-    for (const YAML::Node& one : value) {
-      if (!one.IsMap()) return yaml_mistake(one, "expected a panel, such as `- title: Errors`");
+  result<> read_panels(const yaml_node& key, const yaml_node& value, typed_object& board) {
+    if (!value.is_list()) return yaml_mistake(key, "panels: expected a list");
+    for (const yaml_node& one : value.items) {
+      if (!one.is_map()) return yaml_mistake(one, "expected a panel, such as `- title: Errors`");
       typed_object panel;
       TRY(read_members(config_panel, one, panel));
       board.form["panels"].push_back(std::move(panel.form));
@@ -202,29 +187,28 @@ class config_reader {
     return {};
   }
 
-  result<> read_set(const YAML::Node& key, const YAML::Node& value, ordered_json& set) {
-    if (!value.IsMap()) return yaml_mistake(key, "set: expected lines such as `token.file: PATH`");
+  result<> read_set(const yaml_node& key, const yaml_node& value, ordered_json& set) {
+    if (!value.is_map()) return yaml_mistake(key, "set: expected lines such as `token.file: PATH`");
     set = ordered_json::object();
-    for (const auto& entry : value) {
-      TRY_LET(const std::string name, yaml_text(key, entry.first));
-      if (set.contains(name)) {
-        return yaml_mistake(entry.first, excerpt(name) + ": duplicate key");
-      }
-      for (const YAML::Node& one : yaml_values(entry.second)) {
-        TRY_LET(const std::string text, text_or_reference(entry.first, one));
+    for (const auto& entry : value.entries) {
+      TRY_LET(const std::string name, yaml_text(key, entry.key));
+      for (const yaml_node& one : yaml_values(entry.value)) {
+        TRY_LET(const std::string text, text_or_reference(entry.key, one));
         set[name].push_back(text);
       }
     }
     return {};
   }
 
-  result<> read_repeated(const YAML::Node& key, const YAML::Node& value, ordered_json& form) {
-    const std::string& name = key.Scalar();
-    for (const YAML::Node& one : yaml_values(value)) {
+  result<> read_repeated(const yaml_node& key, const yaml_node& value, ordered_json& form) {
+    const std::string& name = key.text;
+    for (const yaml_node& one : yaml_values(value)) {
       TRY_LET(const std::string text,
               name == "notify" ? text_or_reference(key, one) : yaml_text(key, one));
-      if (name == "by") {
-        form[name] = form.contains(name) ? text_in(form, name) + "," + text : text;
+      if (name == "by" && form.contains(name)) {
+        form[name].get_ref<std::string&>().append(",").append(text);
+      } else if (name == "by") {
+        form[name] = text;
       } else {
         form[name].push_back(text);
       }
@@ -232,12 +216,12 @@ class config_reader {
     return {};
   }
 
-  result<> read_single(const YAML::Node& key, const YAML::Node& value, ordered_json& form) {
-    const std::string& name = key.Scalar();
+  result<> read_single(const yaml_node& key, const yaml_node& value, ordered_json& form) {
+    const std::string& name = key.text;
     const bool may_refer = name == "template" || name == "to";
     TRY_LET(const std::string text,
             may_refer ? text_or_reference(key, value) : yaml_text(key, value));
-    if (name == "template" && value.IsScalar() && !text.empty() &&
+    if (name == "template" && value.is_scalar() && !text.empty() &&
         fs_.facts_of(path_beside(text)).has_value()) {
       return yaml_mistake(key, "template: to use a file, write `template: {file: " + text + "}`");
     }
@@ -259,13 +243,13 @@ class config_reader {
   }
 
   // Returns a value that is given literally or as a reference: {file: PATH} or {env: NAME}.
-  result<std::string> text_or_reference(const YAML::Node& key, const YAML::Node& value) {
-    if (!value.IsMap() || value.size() != 1 || !(value["file"] || value["env"])) {
+  result<std::string> text_or_reference(const yaml_node& key, const yaml_node& value) {
+    if (!value.is_map() || value.entries.size() != 1 || !(value["file"] || value["env"])) {
       return yaml_text(key, value);
     }
-    const bool from_file = value["file"].IsDefined();
+    const bool from_file = !value["env"];
     TRY_LET(const std::string source, yaml_text(key, value[from_file ? "file" : "env"]));
-    const std::string name = excerpt(key.Scalar());
+    const std::string name = excerpt(key.text);
     std::string text;
     if (from_file) {
       auto bytes = env::read_given_file(fs_, path_beside(source), document::text_bytes_max);
@@ -284,7 +268,7 @@ class config_reader {
     return text;
   }
 
-  result<> read_list_of(const YAML::Node& node, typed_object& object) {
+  result<> read_list_of(const yaml_node& node, typed_object& object) {
     const std::string given = text_in(object.form, "list");
     const bool by_hash = given.starts_with(list_reference) &&
                          api::is_hashed_name(std::string_view(given).substr(list_reference.size()));
@@ -385,6 +369,20 @@ bool needs_no_quotes(const std::string& text) {
          std::ranges::count(reserved, fold_ascii(text)) == 0;
 }
 
+std::string yaml_double_quoted(const std::string& text) {
+  YAML::Emitter escaped;
+  escaped << YAML::DoubleQuoted << text;
+  std::string out = escaped.c_str();
+  if (input::load_yaml_strictly(out)) return out;
+  // Escapes such as \b would be mistaken for a regular expression or a Windows path.
+  constexpr const char* codes[] = {"x08", "x09", "x0a", "x0c", "x0d"};
+  for (std::size_t at = out.find('\\'); at != out.npos; at = out.find('\\', at + 2)) {
+    const std::size_t which = std::string_view("btnfr").find(out[at + 1]);
+    if (which != out.npos) out.replace(at + 1, 1, codes[which]);
+  }
+  return out;
+}
+
 std::string yaml_scalar(const std::string& text, std::size_t indent) {
   if (needs_no_quotes(text)) return text;
   const bool ends_line = text.ends_with('\n');
@@ -400,11 +398,7 @@ std::string yaml_scalar(const std::string& text, std::size_t indent) {
   }
   const bool block = readable && indent > 0 && !lines.front().empty() &&
                      lines.front() == trim_left(lines.front()) && !trim(lines.back()).empty();
-  if (!block) {
-    YAML::Emitter escaped;
-    escaped << YAML::DoubleQuoted << text;
-    return escaped.c_str();
-  }
+  if (!block) return yaml_double_quoted(text);
   for (const std::string_view line : lines)
     out.append("\n").append(line.empty() ? 0 : indent, ' ') += line;
   return (ends_line ? "|" : "|-") + out;

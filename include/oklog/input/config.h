@@ -61,6 +61,9 @@ struct agent_config {
   std::vector<journal_rule> journals;
   std::vector<configured_input> others;
   std::vector<std::string> doubts;  // Warnings about valid but probably unintended settings.
+  // Describes YAML that does not mean what it seems to mean, such as an unclosed quote. A process
+  // may start with such a config, so that an upgrade does not stop it, but must not reload one.
+  std::vector<std::string> mistakes;
 
   std::size_t inputs() const { return files.size() + journals.size() + others.size(); }
 };
@@ -147,12 +150,6 @@ struct agent_inputs_options {
 // the previous version stays in effect.
 result<std::unique_ptr<agent_inputs>> make_agent_inputs(env::environment env,
                                                         agent_inputs_options options);
-
-// Explains a YAML syntax error. yaml-cpp's own message (`why`) rarely mentions invisible
-// characters, and its zero-based `line` is often the line after the mistake.
-error not_yaml(std::string_view text, int line, std::string why);
-// Returns an error message if the key contains a non-breaking space, and null otherwise.
-const char* wrong_key(std::string_view key);
 
 // Normalises a `multiline` setting to "auto", "dated", a regex that matches the first line of a
 // record, or an empty string if lines are not joined. The words "false", "no", "none" and "off"

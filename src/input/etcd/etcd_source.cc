@@ -198,7 +198,12 @@ env::awaitable<void> etcd_source::take(std::optional<std::string> value) {
   if (*value == seen_) co_return;
   seen_ = std::move(*value);
   const std::string& text = seen_;
-  const auto check = [&text] { return read_config(text); };
+  const bool replaces = !in_force_.empty() && text != in_force_;
+  const auto check = [&text, replaces]() -> result<agent_config> {
+    auto config = read_config(text);
+    if (!config || config->mistakes.empty() || !replaces) return config;
+    return fail(errc::invalid, config->mistakes.front());
+  };
   const auto read = co_await env::offload(env_.loop, check);
   if (!read) {
     env_.log.error(in_force_.empty()

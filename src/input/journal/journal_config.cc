@@ -9,27 +9,27 @@ namespace {
 
 struct journal_key {
   std::string_view name;
-  result<> (*read)(journal_rule& rule, const YAML::Node& node, const std::string& key);
+  result<> (*read)(journal_rule& rule, const yaml_node& node, const std::string& key);
 };
 
 template <std::vector<std::string> journal_rule::*Member>
-result<> read_journal_words(journal_rule& rule, const YAML::Node& node, const std::string& key) {
+result<> read_journal_words(journal_rule& rule, const yaml_node& node, const std::string& key) {
   TRY_LET(rule.*Member, read_words(node, key));
   return {};
 }
 
 constexpr std::array<journal_key, 10> journal_keys{{
     {"name",
-     [](journal_rule& rule, const YAML::Node& node, const std::string& key) -> result<> {
+     [](journal_rule& rule, const yaml_node& node, const std::string& key) -> result<> {
        TRY_LET(rule.name, read_name(node, key));
        return {};
      }},
-    {"journal", [](journal_rule&, const YAML::Node&, const std::string&) { return result<>(); }},
+    {"journal", [](journal_rule&, const yaml_node&, const std::string&) { return result<>(); }},
     {"unit", read_journal_words<&journal_rule::units>},
     {"match", read_journal_words<&journal_rule::matches>},
     {"fields", read_journal_words<&journal_rule::fields>},
     {"priority",
-     [](journal_rule& rule, const YAML::Node& node, const std::string& key) -> result<> {
+     [](journal_rule& rule, const yaml_node& node, const std::string& key) -> result<> {
        TRY_LET(const std::string word, read_word(node, key));
        unsigned priority = 0;
        TRY(take(priority, parse_journal_priority(word), node, key));
@@ -37,22 +37,22 @@ constexpr std::array<journal_key, 10> journal_keys{{
        return {};
      }},
     {"boot",
-     [](journal_rule& rule, const YAML::Node& node, const std::string& key) -> result<> {
+     [](journal_rule& rule, const yaml_node& node, const std::string& key) -> result<> {
        TRY_LET(rule.this_boot, read_flag_word(node, key));
        return {};
      }},
     {"start",
-     [](journal_rule& rule, const YAML::Node& node, const std::string& key) -> result<> {
+     [](journal_rule& rule, const yaml_node& node, const std::string& key) -> result<> {
        TRY_LET(const std::string word, read_word(node, key));
        return take(rule.start, parse_file_start(word), node, key);
      }},
     {"topic",
-     [](journal_rule& rule, const YAML::Node& node, const std::string& key) -> result<> {
+     [](journal_rule& rule, const yaml_node& node, const std::string& key) -> result<> {
        TRY_LET(rule.topic, read_topic(node, key));
        return {};
      }},
     {"labels",
-     [](journal_rule& rule, const YAML::Node& node, const std::string& key) -> result<> {
+     [](journal_rule& rule, const yaml_node& node, const std::string& key) -> result<> {
        TRY_LET(rule.labels, read_labels(node, key));
        return {};
      }},
@@ -80,19 +80,19 @@ std::string text_of(const journal_rule& rule) {
 
 }  // namespace
 
-result<std::vector<journal_rule>> read_journal_rules(const YAML::Node& node,
+result<std::vector<journal_rule>> read_journal_rules(const yaml_node& node,
                                                      const std::string& where) {
   journal_rule rule;
-  for (const auto& entry : node) {
-    const std::string name = entry.first.Scalar();
+  for (const auto& entry : node.entries) {
+    const std::string name = entry.key.text;
     const auto known = std::find_if(journal_keys.begin(), journal_keys.end(),
                                     [&](const journal_key& k) { return k.name == name; });
     if (known == journal_keys.end()) {
-      return wrong(entry.first, part_of(where, name),
+      return wrong(entry.key, part_of(where, name),
                    "unknown key. A journal input accepts name, unit, priority, match, boot, "
                    "fields, start, topic and labels");
     }
-    TRY(known->read(rule, entry.second, part_of(where, name)));
+    TRY(known->read(rule, entry.value, part_of(where, name)));
   }
   if (auto checked = check_rule(rule); !checked) return wrong(node, where, checked.error().what);
   std::vector<journal_rule> out;
