@@ -86,8 +86,9 @@ std::string config_watch::agent_warning() const {
   if (!state_.error.empty()) {
     return "the configuration is invalid, so this agent would fail to restart: " + state_.error;
   }
-  if (!mistake_.empty()) {
-    return "the configuration has a mistake, so it may be misread and is not reloaded: " + mistake_;
+  if (!state_.mistake.empty()) {
+    return "the configuration has a mistake, so it may be misread and is not reloaded: " +
+           state_.mistake;
   }
   if (state_.needs_restart.empty()) return "";
   return "restart this agent to apply these changed settings: " + state_.needs_restart;
@@ -147,17 +148,15 @@ void config_watch::report(const findings& found, bool forced) {
   for (const std::string& name : found.changed) {
     now.needs_restart.append(now.needs_restart.empty() ? "" : ", ").append(name);
   }
-  const std::string mistake =
-      found.mistakes.empty() ? "" : excerpt(found.mistakes[0], config_error_bytes_max);
-  if (now == state_ && mistake == mistake_ && !forced) return;
+  if (!found.mistakes.empty()) now.mistake = excerpt(found.mistakes[0], config_error_bytes_max);
+  if (now == state_ && !forced) return;
   state_ = now;
-  mistake_ = mistake;
   if (!now.error.empty()) {
     env_.log.error(
         "the configuration is invalid, so the previous settings remain in effect. Fix it before "
         "restarting, or the restart will fail",
         {{"why", now.error}});
-  } else if (!mistake.empty()) {
+  } else if (!now.mistake.empty()) {
     for (const std::string& one : found.mistakes) {
       env_.log.warn("the configuration has a mistake, so it may be misread and is not reloaded",
                     {{"why", one}});

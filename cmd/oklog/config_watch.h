@@ -60,7 +60,6 @@ class config_watch {
   findings of_text_;
   std::vector<std::string> logged_doubts_;
   node::config_state state_;
-  std::string mistake_;
   env::event asked_;
   bool forced_ = false;
 };

@@ -412,6 +412,8 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"config_invalid",
      "the configuration is invalid, so this node would fail to restart. Correct this error first: "
      "{detail}"},
+    {"config_mistake",
+     "the configuration has a mistake, so it may be misread and is not reloaded: {detail}"},
 
     // For these codes, the caller supplies the whole message.
     {"not_ready", "{detail}"},

@@ -124,6 +124,7 @@ std::vector<api::notice> attention_of(const api::node_status& s) {
 
 std::vector<api::notice> config_notices(const config_state& state) {
   if (!state.error.empty()) return {make_notice("config_invalid", {{"detail", state.error}})};
+  if (!state.mistake.empty()) return {make_notice("config_mistake", {{"detail", state.mistake}})};
   if (state.needs_restart.empty()) return {};
   return {make_notice("restart_needed", {{"settings", state.needs_restart}})};
 }

@@ -69,8 +69,9 @@ class Running(config_change_test.ConfigCase):
     def test_a_node_starts_despite_a_mistake_and_warns_until_it_is_corrected(self) -> None:
         node = self.node(*ALONE, "-config", self.write("oklog.yaml", "site: north\nmask: pin #1\n")).start()
         oklog.until(lambda: "oklog.yaml: line 2: mask: the #" in node.log(), "the log line")
+        self.assertEqual(self.shown("line 2: mask: the #", "status", "-store", node.api).returncode, 1)
         self.write("oklog.yaml", "site: north\nmask: pin # 1\n")
-        oklog.until(lambda: "all configured settings are in effect" in node.log(), "the end of the warning")
+        oklog.until(lambda: oklog.run("status", "-store", node.api).returncode == 0, "the end of the warning")
 
 
 if __name__ == "__main__":

@@ -137,6 +137,7 @@ export const noticesZh: Record<string, string> = {
   agent_redated: "采集端为日志（{lines}）更换了时间戳，因为原时间戳在未来或早于保留期。请检查写日志的程序的时钟和时区，或延长该主题的保留时间",
   restart_needed: "以下设置已更改，重启此节点后才会生效：{settings}",
   config_invalid: "配置无效，此节点将无法再次启动。请先修正再重启：{detail}",
+  config_mistake: "配置中有错误，可能被误读，且不会被重新加载：{detail}",
   foreign_node_refused: "已拒绝其他集群的节点：{detail}",
   labels_waiting: "暂时无法保存标签：{detail}",
   old_node_excluded: "有节点版本过旧：{detail}",
