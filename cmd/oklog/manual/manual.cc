@@ -6,6 +6,7 @@
 #include "cmd/oklog/manual/commands.h"
 #include "cmd/oklog/manual/guide.h"
 #include "cmd/oklog/manual/help.h"
+#include "oklog/base/fill_in.h"
 #include "oklog/base/text.h"
 #include "oklog/base/version.h"
 #include "oklog/loss/kinds.h"
