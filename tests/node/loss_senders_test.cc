@@ -97,7 +97,7 @@ struct receiving_node : one_node {
   }
   // Checks that the log has just one entry, and returns the status.
   json status_with(std::string_view code, std::uint64_t lines) {
-    const json response = status();
+    json response = status();
     const std::vector<loss::entry> all = api::read_status(response).losses;
     INFO(member_in(response, "losses").dump(2));
     REQUIRE(all.size() == 1);
