@@ -212,6 +212,29 @@ test("lines: a large result loads only the visible lines, and loads more when sc
   await w.close();
 });
 
+test("lines: Home shows the first line even if that line has arrived but has not been drawn yet", async () => {
+  mock.holds(...Array.from({ length: 400 }, (_, i) => ({ line: `line ${i}` })));
+  const w = await Watched.open(browser, home + "?q=line");
+  await w.text("#count", /^400 lines$/);
+  await w.page.getByText("line 399", { exact: true }).waitFor();
+  const respond = mock.query;
+  const requested = new Promise<() => unknown>((done) => (mock.query = (...call) => done(() => respond(...call))));
+  await w.page.locator("#list").hover();
+  await w.page.mouse.wheel(0, -2500);
+  const sendOlderLines = await requested;
+  const frames = await w.page.evaluateHandle(() => {
+    const [request, held] = [window.requestAnimationFrame, [] as FrameRequestCallback[]];
+    window.requestAnimationFrame = (draw) => held.push(draw);
+    return { release: () => void held.map((draw) => (window.requestAnimationFrame = request)(draw)) };
+  });
+  void sendOlderLines();
+  await w.page.getByText("This time range has no earlier lines.").waitFor({ state: "attached" });
+  await w.page.locator("#list").press("Home");
+  await frames.evaluate((f) => f.release());
+  await w.text(".row .line", /^line 0$/);
+  await w.close();
+});
+
 test("lines: the list can be used with the keyboard alone", async () => {
   mock.query = answer(...sample.map(ndjson));
   const w = await Watched.open(browser, home + "?q=&window=1h");

@@ -96,7 +96,7 @@ export function usePlace(rows: Rows, reading: Reading): () => void {
 }
 
 // Returns a function that jumps to the oldest or newest matching line, loading that line first if necessary.
-export function useJump({ results, version, sort, top, virtual }: Rows): (side: Side) => void {
+export function useJump({ results, version, lines, sort, top, virtual }: Rows): (side: Side) => void {
   const goal = useRef<Side | undefined>(undefined);
   const scrollTo = (side: Side) => (side === top ? virtual.scrollToOffset(0) : virtual.scrollToEnd());
   useLayoutEffect(() => {
@@ -107,7 +107,8 @@ export function useJump({ results, version, sort, top, virtual }: Rows): (side: 
   const jump = (side: Side) => {
     if (sort) return scrollTo(side);
     results.follow(side === "newer");
-    if (results.ends[side].value === "end") return scrollTo(side);
+    // Lines are drawn in the frame after they arrive, so the jump may have to wait for lines that are already loaded.
+    if (results.ends[side].value === "end" && lines === results.lines.all) return scrollTo(side);
     goal.current = side;
     void results.jump(side);
   };
