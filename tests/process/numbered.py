@@ -95,9 +95,12 @@ class Account:
         return most
 
     def most_of(self, since):
-        """How many lines there may be from then on."""
+        """Returns the highest possible number of lines with a timestamp from `since` on.
+
+        An attempt that was never acknowledged can be stored at any later time, even if a retry succeeded long before.
+        For example, a paused node reads it from its socket when it continues."""
         with self.lock:
-            return sum(len(b.lines) * b.sent for b in self.batches if b.ended is None or b.ended >= since)
+            return sum(len(b.lines) * (b.sent - b.acked if b.acked and b.ended < since else b.sent) for b in self.batches)
 
     def acknowledged_lines(self):
         with self.lock:
