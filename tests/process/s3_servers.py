@@ -109,6 +109,25 @@ class Server:
         assert status == 204, said
 
 
+S3RVER_PATCHES = """
+// s3rver removes empty directories, and crashes if an upload is about to write into one.
+require("fs").rmdir = (path, done) => done();
+
+// S3 stores nothing of an interrupted upload, but s3rver overwrites the object with the part that it received.
+const { Readable } = require("stream");
+const Store = require(require("path").join(process.argv[1], "../../lib/stores/filesystem.js"));
+const putObject = Store.prototype.putObject;
+Store.prototype.putObject = async function (object) {
+  if (!Buffer.isBuffer(object.content)) {
+    const chunks = [];
+    await new Promise((done, fail) => object.content.on("data", (c) => chunks.push(c)).on("end", done).on("error", fail));
+    object.content = Readable.from(chunks);
+  }
+  return putObject.call(this, object);
+};
+"""
+
+
 class S3rver(Server):
     """The s3rver server, which ignores hashes and conditional headers. After stop(), it can be restarted with the
     same objects and port."""
@@ -118,11 +137,10 @@ class S3rver(Server):
     def start(self, *flags):
         npm_clients.install()
         program = npm_clients.HOME / "node_modules" / "s3rver" / "bin" / "s3rver.js"
-        # s3rver removes empty directories, and crashes if an upload is about to write into one.
-        with open(os.path.join(self.where, "keep_directories.js"), "w") as script:
-            script.write('require("fs").rmdir = (path, done) => done();')
+        with open(os.path.join(self.where, "patches.js"), "w") as script:
+            script.write(S3RVER_PATCHES)
         # s3rver needs the legacy provider because it encrypts continuation tokens with DES.
-        self.spawn("node", "--openssl-legacy-provider", "--require", "./keep_directories.js", str(program), "--silent",
+        self.spawn("node", "--openssl-legacy-provider", "--require", "./patches.js", str(program), "--silent",
                    "--directory", "objects", "--address", "127.0.0.1", "--port", str(self.port), "--no-vhost-buckets", *flags,
                    "--configure-bucket", BUCKET)
         self.wait_for(self.listens, "s3rver")
