@@ -426,11 +426,6 @@ result<> limit_to(const allowance& allowed, agent_config& of_one) {
   return {};
 }
 
-result<> check_given(const given_input& given) {
-  TRY(read_given(given));
-  return {};
-}
-
 result<> check_allowed(const given_input& given, const allowance& allowed) {
   TRY_LET(agent_config read, read_given(given));
   return limit_to(allowed, read);

@@ -301,10 +301,6 @@ result<> data_directory::allow_classes() {
   return allow(uses_classes);
 }
 
-result<> data_directory::allow_bucket() {
-  return allow(uses_bucket);
-}
-
 result<std::string> free_in_quarantine(env::filesystem& fs, const std::string& path,
                                        const std::string& name) {
   const std::string dir = path + "/" + quarantine_name;

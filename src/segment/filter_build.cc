@@ -15,7 +15,6 @@ constexpr std::size_t fill_percent_max = 55;
 // Text is folded in pieces that stay in the first-level cache beside the bitmap.
 constexpr std::size_t piece_bytes = 4096;
 constexpr std::size_t vector_bytes = 64;
-constexpr std::size_t load_bytes = 8;
 
 struct folded_piece {
   alignas(vector_bytes) char bytes[piece_bytes + vector_bytes];

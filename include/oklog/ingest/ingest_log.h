@@ -246,9 +246,6 @@ class ingest_log {
   // Whether the segment with that id is being written, or waits.
   bool has_file(std::string_view id) const;
 
-  // The records that the next sealed batch will begin with; a copy, null where there are none.
-  batch_ptr open_batch() const { return inbox_.copy_open(); }
-
   struct queue_state {
     std::uint64_t segments = 0;
     std::uint64_t bytes = 0;

@@ -117,9 +117,8 @@ struct given_input {
 };
 
 // Validates the input's definition without accessing its source. On failure, the `invalid` error
-// gives the line, the key and the expected value.
-result<> check_given(const given_input& given);
-// Like check_given(), but also fails with `conflict` if `allowed` does not permit the input.
+// gives the line, the key and the expected value. Fails with `conflict` if `allowed` does not
+// permit the input.
 result<> check_allowed(const given_input& given, const allowance& allowed);
 
 // Manages the inputs from an agent's config and from the fleet, which can change while the agent

@@ -111,8 +111,6 @@ class data_directory {
   // version would delete both too early.
   bool classes_in_force() const { return (uses_ & uses_classes) != 0; }
   result<> allow_classes();
-  bool bucket_in_force() const { return (uses_ & uses_bucket) != 0; }
-  result<> allow_bucket();
   // The same two for any of the bits above.
   bool in_force(unsigned uses) const { return (uses_ & uses) == uses; }
   result<> allow(unsigned uses);

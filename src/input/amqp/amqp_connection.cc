@@ -15,7 +15,6 @@
 namespace oklog::input {
 namespace {
 
-constexpr amqp_bytes_t no_bytes{0, nullptr};
 constexpr amqp_table_t no_table{0, nullptr};
 constexpr int frame_bytes_max = 131'072;  // As in librabbitmq's examples. The broker may lower it.
 constexpr duration rpc_limit = std::chrono::seconds(10);
