@@ -39,9 +39,6 @@ bool is_from_entry(const notice& n, const node_status& s) {
 }
 
 notice notice_of(const loss::entry& e, bool names_nodes) {
-  const auto in_seconds = [](wall_time t) {
-    return format_rfc3339(std::chrono::floor<std::chrono::seconds>(t));
-  };
   notice n{loss::sentence_of(e), e.code, loss::values_of(e)};
   if (!e.agent.empty()) n.values["agent"] = e.host;
   if (e.overflow) n.values["overflow"] = "1";
@@ -49,7 +46,8 @@ notice notice_of(const loss::entry& e, bool names_nodes) {
     n.values["reporter"] = e.nodes[0];
     n.text.insert(0, e.nodes[0] + ": ");
   }
-  if (!e.held) n.text += (e.times > 1 ? " (most recently at " : " (at ") + in_seconds(e.last) + ")";
+  if (!e.held)
+    n.text += (e.times > 1 ? " (most recently at " : " (at ") + format_whole_seconds(e.last) + ")";
   if (const std::string remedy = loss::remedy_of(e); !remedy.empty()) n.text += ". " + remedy;
   return n;
 }

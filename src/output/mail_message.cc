@@ -117,9 +117,7 @@ std::string mail_section(std::string_view heading, const std::vector<std::string
 
 std::string mail_message(const notice& n, const mail_envelope& envelope, wall_time date,
                          std::size_t bytes_max) {
-  const auto time_text = [](wall_time t) {
-    return format_rfc3339(std::chrono::floor<std::chrono::seconds>(t)) + "\n";
-  };
+  const auto time_text = [](wall_time t) { return format_whole_seconds(t) + "\n"; };
   std::string summary = printable(headline(n)) + "\n\nStarted:  " + time_text(n.since);
   if (!n.fires) summary += "Resolved: " + time_text(n.until);
   if (!n.link.empty()) summary += "\n" + n.link + "\n";

@@ -170,8 +170,7 @@ std::string some_names(const std::set<std::string>& names) {
 }
 
 std::string written_text(const document::edition& e) {
-  return format_rfc3339(std::chrono::floor<std::chrono::seconds>(
-      from_unix_ms(static_cast<std::int64_t>(e.written_ms))));
+  return format_whole_seconds(from_unix_ms(static_cast<std::int64_t>(e.written_ms)));
 }
 
 }  // namespace

@@ -7,7 +7,7 @@ namespace oklog::cmd {
 namespace {
 
 std::string bucket_time_text(const std::optional<wall_time>& time) {
-  return time ? format_rfc3339(std::chrono::floor<std::chrono::seconds>(*time)) : "-";
+  return time ? format_whole_seconds(*time) : "-";
 }
 
 std::string loss_lines(const api::bucket_losses& losses) {

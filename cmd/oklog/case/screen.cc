@@ -8,11 +8,6 @@
 namespace oklog::cmd {
 namespace {
 
-// "2026-12-26T11:50:39Z"
-std::string case_time(wall_time t) {
-  return format_rfc3339(std::chrono::floor<std::chrono::seconds>(t));
-}
-
 std::string copies_text(unsigned copies, unsigned wanted) {
   return std::to_string(std::min(copies, wanted)) + " of " + std::to_string(wanted);
 }
@@ -37,12 +32,12 @@ std::string case_question_text(const std::string& question) {
 }
 
 std::string addition_screen(const api::case_addition& a) {
-  std::string out = "\n" + case_time(a.at) + "  " + printable(a.by) + "  found " +
+  std::string out = "\n" + format_whole_seconds(a.at) + "  " + printable(a.by) + "  found " +
                     lines_text(a.found) + ", " + with_commas(a.added) + " new; coverage " +
                     printable(a.coverage) + "\n";
   out += "  question: " + case_question_text(a.question) + "\n";
   if (!a.note.empty()) out += wrapped(printable(a.note), "  note: ");
-  if (a.since) out += "  lines before " + case_time(*a.since) + " had already expired\n";
+  if (a.since) out += "  lines before " + format_whole_seconds(*a.since) + " had already expired\n";
   for (const std::string& why : a.missing) out += wrapped(printable(why), "  ! ");
   return out;
 }
@@ -64,7 +59,8 @@ std::string case_list_screen(const api::case_list& all) {
     std::string additions = std::to_string(c.additions.size());
     if (partial > 0) additions.append(" (").append(std::to_string(partial)).append(" partial)");
     rows.push_back({printable(c.name), with_commas(c.lines), bytes_text(c.bytes), additions,
-                    copies_text(c.copies, c.copies_wanted), case_time(c.additions.front().at),
+                    copies_text(c.copies, c.copies_wanted),
+                    format_whole_seconds(c.additions.front().at),
                     printable(c.additions.front().by)});
   }
   return columns(rows) + "\nOpen cases use " + bytes_text(all.bytes) + " of " +
@@ -104,7 +100,8 @@ std::string case_added_screen(const std::string& name, const api::case_added& do
   }
   warnings.insert(warnings.end(), a.missing.begin(), a.missing.end());
   if (a.since && from_given) {
-    warnings.push_back("Lines from before " + case_time(*a.since) + " had already expired.");
+    warnings.push_back("Lines from before " + format_whole_seconds(*a.since) +
+                       " had already expired.");
   }
   if (done.copies < done.copies_wanted) {
     warnings.emplace_back(
@@ -119,7 +116,7 @@ std::vector<std::string> partial_additions(const api::case_view& c) {
     if (a.coverage != "partial") continue;
     sentences.push_back(
         std::string("the lines added at ")
-            .append(case_time(a.at))
+            .append(format_whole_seconds(a.at))
             .append(" came from a partial result, so the case may be missing lines"));
   }
   return sentences;

@@ -33,16 +33,13 @@ env::awaitable<result<std::string>> ask_about_hold(env::environment env,
   return api::call(client, std::move(request), terms);
 }
 
-std::string second_text(wall_time time) {
-  return format_rfc3339(std::chrono::floor<std::chrono::seconds>(time));
-}
-
 std::string deletions_text(const restore_hold::store_deletions& d) {
   std::string text = d.store + " will delete ";
   if (d.from && d.to) {
     text += with_commas(d.lines) + " of its " + with_commas(d.stored_lines) + " lines (" +
-            bytes_text(d.bytes) + "), with timestamps from " + second_text(*d.from) + " to " +
-            second_text(*d.to) + (d.topics.size() == 1 ? ", in the topic " : ", in the topics ");
+            bytes_text(d.bytes) + "), with timestamps from " + format_whole_seconds(*d.from) +
+            " to " + format_whole_seconds(*d.to) +
+            (d.topics.size() == 1 ? ", in the topic " : ", in the topics ");
     for (std::size_t i = 0; i < std::min(d.topics.size(), resume_topics_named); ++i) {
       text += (i == 0 ? "" : ", ") + d.topics[i];
     }
@@ -57,10 +54,11 @@ std::string deletions_text(const restore_hold::store_deletions& d) {
 std::string position_text(const restore_hold::output_position& o) {
   std::string text = o.name + " (to " + o.to + ") " + (o.paused ? "is paused, and later " : "");
   if (!o.error.empty()) {
-    const std::string from = o.continues_at ? second_text(*o.continues_at) : "its starting point";
+    const std::string from =
+        o.continues_at ? format_whole_seconds(*o.continues_at) : "its starting point";
     return text + "continues at or after " + from + ". Its exact position is unknown: " + o.error;
   }
-  if (o.continues_at) return text + "continues at " + second_text(*o.continues_at) + ".";
+  if (o.continues_at) return text + "continues at " + format_whole_seconds(*o.continues_at) + ".";
   return text + "continues with new lines, because it has already sent all stored lines.";
 }
 

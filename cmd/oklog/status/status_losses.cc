@@ -20,9 +20,6 @@ std::string loss_field(const std::string& head, const std::string& text) {
 }
 
 std::string loss_text(const loss::entry& e) {
-  const auto in_seconds = [](wall_time t) {
-    return format_rfc3339(std::chrono::floor<std::chrono::seconds>(t));
-  };
   std::string nodes;
   for (const std::string& node : e.nodes) nodes.append(nodes.empty() ? "" : ", ").append(node);
   const std::string lasted = age_text(e.lasted / std::chrono::seconds(1));
@@ -34,7 +31,8 @@ std::string loss_text(const loss::entry& e) {
   const std::string events = repeats ? " in " + with_commas(e.times) + " events" : "";
   const bool has_count = e.lines > 0 || repeats;
   return printable(e.code) + (e.problem ? " (PROBLEM, " : " (") + state + ")\n" +
-         loss_field("  Time:     ", in_seconds(e.from) + " to " + in_seconds(e.to)) +
+         loss_field("  Time:     ",
+                    format_whole_seconds(e.from) + " to " + format_whole_seconds(e.to)) +
          loss_field("  Affected: ", has_count ? loss::values_of(e)["lines"] + events : "") +
          loss_field("  Subject:  ", e.subject) + loss_field("  Topic:    ", e.topic) +
          loss_field("  Agent:    ", e.host) + loss_field("  Node:     ", nodes) +

@@ -52,5 +52,9 @@ std::string format_long_duration(duration d);
 result<wall_time> parse_rfc3339(std::string_view text);
 // UTC, without fraction where it is zero, else with the digits needed (at most nine).
 std::string format_rfc3339(wall_time t);
+// Like format_rfc3339(), but rounds the time down to a whole second.
+inline std::string format_whole_seconds(wall_time t) {
+  return format_rfc3339(std::chrono::floor<std::chrono::seconds>(t));
+}
 
 }  // namespace oklog

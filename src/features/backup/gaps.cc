@@ -9,10 +9,6 @@ namespace {
 
 constexpr std::size_t gaps_described_max = 10;
 
-std::string gap_time_text(wall_time time) {
-  return format_rfc3339(std::chrono::floor<std::chrono::seconds>(time));
-}
-
 const char* reason_for_gap(const std::string& cause) {
   if (cause == gap_cause::lost_file) return ", because a data file was damaged or missing";
   if (cause == gap_cause::not_copied) return ", because they could not be copied from the cluster";
@@ -101,9 +97,9 @@ ordered_json gaps_as_json(const gap_list& all) {
 }
 
 std::string range_text(const gap& g) {
-  const std::string end = gap_time_text(std::chrono::ceil<std::chrono::seconds>(g.to));
+  const std::string end = format_whole_seconds(std::chrono::ceil<std::chrono::seconds>(g.to));
   if (g.from == wall_time{}) return "before " + end;
-  return "between " + gap_time_text(g.from) + " and " + end;
+  return "between " + format_whole_seconds(g.from) + " and " + end;
 }
 
 std::vector<std::string> describe_gaps(gap_list all, bool accepted) {

@@ -13,10 +13,6 @@ std::string alive_key(const ulid& cluster) {
   return bucket::folder_of(cluster) + "alive";
 }
 
-std::string whole_seconds(wall_time time) {
-  return format_rfc3339(std::chrono::floor<std::chrono::seconds>(time));
-}
-
 }  // namespace
 
 void cluster_lives::watch_id() {
@@ -156,8 +152,9 @@ env::awaitable<result<>> cluster_lives::refuse_if_alive(ulid old) {
   if (!last || now - *last >= needed) co_return result<>();
   co_return fail(errc::conflict,
                  "that cluster appears to be running, because it wrote to the bucket at " +
-                     whole_seconds(*last) + ". If it has stopped since then, try again after " +
-                     whole_seconds(*last + patience));
+                     format_whole_seconds(*last) +
+                     ". If it has stopped since then, try again after " +
+                     format_whole_seconds(*last + patience));
 }
 
 env::awaitable<result<>> cluster_lives::adopt(ulid old) {

@@ -60,11 +60,10 @@ std::vector<api::notice> shorter_time_notices(const std::vector<bucket::object_p
   }
   std::vector<api::notice> all;
   for (const auto& [name, time] : by_topic) {
-    api::notice::value_map values{
-        {"from", format_long_duration(time.from)},
-        {"to", format_long_duration(time.to)},
-        {"when", format_rfc3339(std::chrono::floor<std::chrono::seconds>(when))},
-        {"n", std::to_string(time.deleted)}};
+    api::notice::value_map values{{"from", format_long_duration(time.from)},
+                                  {"to", format_long_duration(time.to)},
+                                  {"when", format_whole_seconds(when)},
+                                  {"n", std::to_string(time.deleted)}};
     if (name.empty()) {
       all.push_back(make_notice("bucket_time_shortened", std::move(values)));
       continue;

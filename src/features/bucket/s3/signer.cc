@@ -13,7 +13,7 @@ namespace {
 
 // Formats a time as in "20130524T000000Z".
 std::string signing_time(wall_time now) {
-  std::string text = format_rfc3339(std::chrono::floor<std::chrono::seconds>(now));
+  std::string text = format_whole_seconds(now);
   std::erase_if(text, [](char c) { return c == '-' || c == ':'; });
   return text;
 }

@@ -100,7 +100,7 @@ std::vector<std::string> report_notes(const report& r) {
   } else if (r.history == history_state::shortened) {
     notes.push_back(
         "the baseline is shorter than usual, because matching lines are available only since " +
-        format_rfc3339(std::chrono::floor<std::chrono::seconds>(r.usual_from)));
+        format_whole_seconds(r.usual_from));
   }
   if (r.omits_new_errors) {
     notes.emplace_back(

@@ -123,7 +123,7 @@ result<> erasure_maker::check_clock(const ulid& until) const {
   clocks.look(of_.own_clock.now(), of_.own_clock.boot());
   const wall_time theirs = of_.own_clock.now() + clocks.earlier();
   if (static_cast<std::int64_t>(until.ms()) <= unix_ms(theirs + erase_ahead_max)) return {};
-  const std::string time = format_rfc3339(std::chrono::floor<std::chrono::seconds>(theirs));
+  const std::string time = format_whole_seconds(theirs);
   return fail(errc::conflict,
               "this node's clock is ahead of another store's clock, so the erasure could erase "
               "lines that have not been written yet. Correct the clocks, or add -to " +
