@@ -8,6 +8,7 @@
 #include "input/config_values.h"
 #include "input/kafka/kafka_restore.h"
 #include "oklog/base/byte_count.h"
+#include "oklog/base/text.h"
 #include "oklog/input/config.h"
 #include "oklog/input/file_pattern.h"
 #include "oklog/input/kafka.h"
@@ -254,12 +255,6 @@ result<> read_entry(const yaml_node& node, const std::string& where, agent_confi
 
 namespace {
 
-std::string joined(const std::vector<std::string>& words) {
-  std::string out;
-  for (const std::string& w : words) out += (out.empty() ? "" : ",") + w;
-  return out;
-}
-
 result<> read_kafka_settings(kafka_options& o, const yaml_node& node, const std::string& key) {
   if (!node.is_map()) {
     return wrong(node, key,
@@ -289,7 +284,7 @@ constexpr std::array<kafka_config_key, 14> kafka_config_keys{{
     {"kafka",
      [](kafka_options& o, const yaml_node& node, const std::string& key) -> result<> {
        TRY_LET(const std::vector<std::string> brokers, read_words(node, key));
-       o.brokers = joined(brokers);
+       o.brokers = join_with(brokers, ",");
        return {};
      }},
     {"topics", read_to<&kafka_options::topics, read_words>},

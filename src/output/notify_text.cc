@@ -47,8 +47,7 @@ std::string about_whom(const notice& n) {
 }
 
 std::string why_unjudged(const notice& n) {
-  std::string text;
-  for (const std::string& who : n.missing) text += (text.empty() ? "" : "; ") + who;
+  const std::string text = join_with(n.missing, "; ");
   return text.empty() ? "no node responded" : text;
 }
 
@@ -190,9 +189,7 @@ std::string without_mentions(std::string_view text) {
 }
 
 std::string joined_lines(const std::vector<std::string>& lines) {
-  std::string text;
-  for (const std::string& line : lines) text += (text.empty() ? "" : "\n") + line;
-  return text;
+  return join_with(lines, "\n");
 }
 
 std::string replace_each(std::string text, std::string_view what, std::string_view by) {

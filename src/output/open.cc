@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <array>
 
+#include "oklog/base/text.h"
 #include "oklog/query/terminal.h"
 #include "output/kinds.h"
 
@@ -71,12 +72,6 @@ std::string shown(const std::string& address) {
 
 namespace {
 
-std::string joined(const std::vector<std::string_view>& names) {
-  std::string out;
-  for (const std::string_view name : names) (out += out.empty() ? "" : ", ") += name;
-  return out;
-}
-
 bool has(const std::vector<std::string_view>& names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
@@ -95,7 +90,7 @@ result<> check_names(const settings& how, const std::vector<std::string_view>& o
     std::vector<std::string_view> all = own;
     all.insert(all.end(), others.begin(), others.end());
     return fail(errc::invalid, "this output has no setting " + excerpt(name) +
-                                   ". The valid settings are " + joined(all));
+                                   ". The valid settings are " + join_with(all, ", "));
   }
   return {};
 }

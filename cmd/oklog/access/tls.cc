@@ -112,15 +112,6 @@ result<env::tls_pair> authority_in(env::environment env, const std::string& dir)
   return made;
 }
 
-std::string listed_hosts(const std::vector<std::string>& hosts) {
-  std::string all;
-  for (const std::string& host : hosts) {
-    if (!all.empty()) all += ", ";
-    all += host;
-  }
-  return all;
-}
-
 result<std::string> make_one(env::environment env, const env::tls_pair& authority,
                              const std::string& dir, const tls_order& order) {
   const std::string stem = dir + "/" + order.file;
@@ -137,7 +128,7 @@ result<std::string> make_one(env::environment env, const env::tls_pair& authorit
   }
   TRY_LET(const auto pair, env::issue_certificate(authority, order.who));
   TRY(write_pair(env.fs, stem, pair));
-  return stem + ".crt is valid for " + listed_hosts(order.who.hosts);
+  return stem + ".crt is valid for " + join_with(order.who.hosts, ", ");
 }
 
 void say_what_next(const std::string& dir, const std::vector<tls_order>& orders) {

@@ -3,6 +3,7 @@
 #include <array>
 
 #include "cmd/oklog/human.h"
+#include "oklog/base/text.h"
 #include "oklog/query/terminal.h"
 #include "oklog/record/topic.h"
 
@@ -262,8 +263,7 @@ std::string erase_receipt_screen(const api::erase_receipt& r) {
 }
 
 std::string about_words_to_erase(const std::vector<std::string>& words) {
-  std::string text;
-  for (const std::string& word : words) text.append(text.empty() ? "" : " ").append(word);
+  const std::string text = join_with(words, " ");
   const auto command = [](const char* flag, const std::string& value) {
     return "  oklog erase " + question_flags({{flag, value}});
   };

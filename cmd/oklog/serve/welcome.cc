@@ -58,12 +58,6 @@ std::string welcome_row(const std::string& label, const std::string& text) {
                                           : wrapped(printable(text), head);
 }
 
-std::string welcome_list(const std::vector<std::string>& items) {
-  std::string text;
-  for (const std::string& item : items) text.append(text.empty() ? "" : ", ").append(item);
-  return text;
-}
-
 // Returns the deepest directory that contains all these absolute paths, or "" for the root.
 std::string common_directory_of(const std::vector<std::string>& paths) {
   std::string common = paths.front();
@@ -82,8 +76,8 @@ std::string reading_sentence(const sources_read& read) {
                     (where.empty() ? "" : " in " + where));
   }
   if (parts.empty()) return "nothing yet";
-  if (read.lines == 0) return welcome_list(parts) + " (no new lines yet)";
-  return welcome_list(parts) + " (" + with_commas(read.lines) +
+  if (read.lines == 0) return join_with(parts, ", ") + " (no new lines yet)";
+  return join_with(parts, ", ") + " (" + with_commas(read.lines) +
          (read.lines == 1 ? " line" : " lines") + " so far)";
 }
 
@@ -104,7 +98,7 @@ std::string access_sentence(const starting_node& node) {
     api_open = api_open || name == "api";
   }
   const std::string who =
-      open.empty() ? "this machine only" : "open to the network on " + welcome_list(open);
+      open.empty() ? "this machine only" : "open to the network on " + join_with(open, ", ");
   const std::string& rules = node.config.access.file;
   if (!rules.empty()) return who + "; permissions are set in the file " + rules;
   if (open.empty()) return who + "; all its users can read, write and erase logs";
@@ -150,7 +144,7 @@ std::string data_directories_of(const node::config& c) {
   std::error_code unknown;
   for (std::string& path : paths)
     path = std::filesystem::absolute(path, unknown).lexically_normal();
-  return welcome_list(paths);
+  return join_with(paths, ", ");
 }
 
 // Reports skipped old files. A restart with `-start beginning` would not read them, because their
@@ -161,7 +155,7 @@ std::string old_file_rows(const log_entry& skipped, const sources_read& read,
   const std::size_t count = parse_number<std::size_t>(skipped.field("files")).value_or(1);
   std::vector<std::string> names = read.at_end.size() == count ? read.at_end : std::vector{first};
   names.resize(std::min(names.size(), welcome_skipped_files_max));
-  std::string text = "The existing lines of " + welcome_list(names);
+  std::string text = "The existing lines of " + join_with(names, ", ");
   if (count > names.size()) text += " and " + with_commas(count - names.size()) + " more";
   text += std::string(" were skipped because the ") + (count == 1 ? "file has" : "files have") +
           " not changed for over a day. New lines will still be read. `-start beginning` includes "
@@ -219,9 +213,9 @@ std::string welcome_screen(const starting_agent& agent) {
     fleet.push_back(format(env::endpoint{at.host, at.port}));
   std::string out = "oklog forward is running. Ctrl-C stops it.\n\n";
   out += welcome_row("Reading", reading_sentence(read)) + not_read_row(read, "");
-  out +=
-      welcome_row("Sending", to.empty() ? "to the cluster's ingesters" : "to " + welcome_list(to));
-  if (!fleet.empty()) out += welcome_row("Fleet", "managed through " + welcome_list(fleet));
+  out += welcome_row("Sending",
+                     to.empty() ? "to the cluster's ingesters" : "to " + join_with(to, ", "));
+  if (!fleet.empty()) out += welcome_row("Fleet", "managed through " + join_with(fleet, ", "));
   out += welcome_row("Spool", c.spool.empty() ? "in memory only (-spool none)" : c.spool);
   if (!agent.log_file.empty()) out += welcome_row("Log", agent.log_file);
   const std::string flags = c.topic.empty() ? "" : " -topic " + shell_word(c.topic);

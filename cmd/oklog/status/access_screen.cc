@@ -6,6 +6,7 @@
 
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/status/status_screen.h"
+#include "oklog/base/text.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -41,12 +42,6 @@ void add_facts(const api::access_status& s, access_facts& to) {
   for (const api::held_sender& h : s.held_back) to.held_back[printable(h.name)] += h.bytes;
 }
 
-std::string listed_names(const std::set<std::string>& names) {
-  std::string out;
-  for (const std::string& name : names) out += (out.empty() ? "" : ", ") + name;
-  return out;
-}
-
 // Returns a table of the clients that have no token, with the most frequent first.
 std::string visitors_table(const access_facts& f) {
   std::vector<std::pair<std::pair<std::string, std::string>, visits>> all(f.by_open_line.begin(),
@@ -77,10 +72,10 @@ std::string access_screen(const node_statuses& nodes) {
   std::string out;
   if (!f.by_open_line.empty()) out += visitors_table(f);
   if (!f.without_proof.empty()) {
-    out += "Nodes that cannot authenticate yet: " + listed_names(f.without_proof) + "\n";
+    out += "Nodes that cannot authenticate yet: " + join_with(f.without_proof, ", ") + "\n";
   }
   if (!f.in_clear.empty()) {
-    out += "Tokens sent without encryption: " + listed_names(f.in_clear) + "\n";
+    out += "Tokens sent without encryption: " + join_with(f.in_clear, ", ") + "\n";
   }
   for (const auto& [name, bytes] : f.held_back) {
     out +=

@@ -6,6 +6,7 @@
 #include "cmd/oklog/printer.h"
 #include "oklog/api/call.h"
 #include "oklog/api/loss_notices.h"
+#include "oklog/base/text.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -20,8 +21,7 @@ std::string loss_field(const std::string& head, const std::string& text) {
 }
 
 std::string loss_text(const loss::entry& e) {
-  std::string nodes;
-  for (const std::string& node : e.nodes) nodes.append(nodes.empty() ? "" : ", ").append(node);
+  const std::string nodes = join_with(e.nodes, ", ");
   const std::string lasted = age_text(e.lasted / std::chrono::seconds(1));
   std::string state = e.ongoing ? "ongoing for " + lasted : "ended";
   // After a single event, it is not yet known whether more will follow.

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -50,6 +51,14 @@ inline std::vector<std::string_view> split(std::string_view text, char separator
       static_cast<std::size_t>(std::count(text.begin(), text.end(), separator)) + 1);
   for (std::string_view& part : parts) part = take_until(text, separator);
   return parts;
+}
+
+// Concatenates the parts with `separator` between them. Empty parts at the start are skipped.
+template <class Strings>
+std::string join_with(const Strings& parts, std::string_view separator) {
+  std::string text;
+  for (const auto& part : parts) text.append(text.empty() ? "" : separator).append(part);
+  return text;
 }
 
 // Parses and consumes the integer at the start of `rest`. Returns nullopt and consumes nothing if

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/access/refusals.h"
+#include "oklog/base/text.h"
 #include "oklog/loss/report.h"
 #include "oklog/query/terminal.h"
 
@@ -138,8 +139,7 @@ void input_stats::report(std::string_view code, std::string_view input, const se
 
 void input_stats::note_cut_labels(std::string_view input, const sender_id& from,
                                   const std::vector<std::string>& names) {
-  std::string list;
-  for (const std::string& one : names) list.append(list.empty() ? "" : ", ").append(one);
+  const std::string list = join_with(names, ", ");
   if (!list.empty()) report("labels_cut", input, from, 0, {{"labels", list}});
 }
 
