@@ -5,6 +5,7 @@
 
 #include "oklog/base/percent.h"
 #include "oklog/base/text.h"
+#include "oklog/http/url.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::api {
@@ -13,12 +14,6 @@ namespace {
 // The query of a managed output or alert must not contain these parameters.
 constexpr std::array<std::string_view, 10> not_lasting = {
     "from", "to", "limit", "order", "count", "before", "after", "context", "buckets", "window"};
-
-result<std::string> decode_form(std::string_view text) {
-  std::string spaced(text);
-  std::replace(spaced.begin(), spaced.end(), '+', ' ');
-  return percent_decode(spaced);
-}
 
 }  // namespace
 
@@ -34,8 +29,8 @@ result<parameters> read_question(std::string_view text) {
   while (!text.empty()) {
     std::string_view pair = take_until(text, '&');
     if (pair.empty() || pair == upgraded_only) continue;
-    TRY_LET(std::string name, decode_form(take_until(pair, '=')));
-    TRY_LET(std::string value, decode_form(pair));
+    TRY_LET(std::string name, http::form_decode(take_until(pair, '=')));
+    TRY_LET(std::string value, http::form_decode(pair));
     all.emplace_back(std::move(name), std::move(value));
   }
   return all;
