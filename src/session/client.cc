@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "oklog/base/assert.h"
-#include "oklog/base/text.h"
 
 namespace oklog::session {
 namespace {
@@ -43,7 +42,7 @@ void client::tell(std::string& out, const holdings& h) const {
 }
 
 void client::tell(std::string& out, const losses& l) const {
-  if (hears_losses_) out += format(l);
+  if (host_ && host_->hears_losses) out += format(l);
 }
 
 // Returns true well before the limits, so that the streams of one more block always fit.
@@ -59,7 +58,6 @@ result<std::optional<reply>> client::next() {
   }
   const std::string_view line = std::string_view(heard_).substr(0, end);
   auto said = parse_reply(line);
-  if (!host_) hears_losses_ = std::ranges::count(split(line, ' '), losses_supported) > 0;
   heard_.erase(0, end + 1);
   if (!said) return broken(said.error().what);
   TRY(apply(*said));

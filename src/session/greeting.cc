@@ -5,7 +5,6 @@
 
 #include "oklog/base/assert.h"
 #include "oklog/base/text.h"
-#include "oklog/session/losses.h"
 #include "session/words.h"
 
 namespace oklog::session {
@@ -160,7 +159,8 @@ std::string format(const welcome& w) {
   if (!w.cluster.empty()) put_word(out, "cluster", w.cluster);
   if (!w.topic.empty()) put_word(out, "topic", w.topic);
   if (w.dynamic_topics) put_word(out, "topics", "dynamic");
-  if (w.hears_holdings) out.append(" held=1 ").append(losses_supported);
+  if (w.hears_holdings) put_word(out, "held", 1);
+  if (w.hears_losses) put_word(out, "losses", 1);
   if (w.sends_updates) put_word(out, "updates", 1);
   if (w.kept) put_kept(out, *w.kept);
   put_peers(out, w.ingesters);
@@ -190,6 +190,8 @@ result<welcome> parse_welcome(std::string_view line) {
       w.dynamic_topics = one.value == "dynamic";
     } else if (one.name == "held") {
       w.hears_holdings = one.value == "1";
+    } else if (one.name == "losses") {
+      w.hears_losses = one.value == "1";
     } else if (one.name == "updates") {
       w.sends_updates = one.value == "1";
     } else if (one.name == "ingesters") {

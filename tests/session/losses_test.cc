@@ -98,7 +98,7 @@ TEST_CASE("losses: an ingester refuses a message without a valid size or an agen
 TEST_CASE("losses: an agent sends them only to ingesters that support them", "[session]") {
   const bool supported = GENERATE(false, true);
   welcome current;
-  current.hears_holdings = true;
+  current.hears_losses = true;
   client c({});
   c.feed(supported ? format(current) : "OK window=10 held=1\n");
   REQUIRE(c.next());

@@ -77,7 +77,6 @@ class client {
   std::uint64_t sent_ = 0;
   std::uint64_t answered_ = 0;
   std::uint64_t refused_ = 0;  // The number of the last rejected block.
-  bool hears_losses_ = false;
   bool leaving_ = false;
 };
 

@@ -91,6 +91,7 @@ struct welcome {
   std::string topic;
   bool dynamic_topics = false;
   bool hears_holdings = false;  // True if the ingester supports HELD (holdings.h).
+  bool hears_losses = false;    // True if the ingester supports LOSSES (losses.h).
   bool sends_updates = false;
   // Set if the sender wants updates and the node knows the retention periods.
   std::optional<kept_times> kept;

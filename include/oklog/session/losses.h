@@ -17,7 +17,6 @@
 
 namespace oklog::session {
 
-inline constexpr std::string_view losses_supported = "losses=1";
 inline constexpr std::size_t losses_bytes_max = std::size_t{256} * 1024;
 inline constexpr std::size_t losses_max = 300;
 

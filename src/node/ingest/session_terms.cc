@@ -99,6 +99,7 @@ session::welcome welcome_now(const ingester& in, const session::greeting& g, con
   w.topic = lines.topic;
   w.dynamic_topics = lines.mode == ingest::topic_mode::dynamic;
   w.hears_holdings = true;
+  w.hears_losses = true;
   w.ingesters = other_ingesters(in, port);
   w.sends_updates = g.wants_updates;
   if (g.wants_updates) w.kept = in.updates().kept();
