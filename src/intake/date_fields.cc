@@ -194,7 +194,7 @@ std::uint64_t entry_time(std::string_view text, delivery& to) {
   const auto ns = parse_stated_time(text);
   // Senders use these values to ask for the arrival time.
   const bool is_omitted = text.empty() || text == "0" || text == "null" || text == "-";
-  if (!ns && !is_omitted) to.count_ambiguous_date();
+  if (!ns && !is_omitted) to.count_unusable_date();
   return ns.value_or(0);
 }
 

@@ -71,7 +71,7 @@ class document_taker {
         host_rank = at;
       }
     }
-    if (ambiguous && ns_ == 0) to_.count_ambiguous_date();
+    if (ambiguous && ns_ == 0) to_.count_unusable_date();
   }
 
   // "web1", or {"name":"web1"}.

@@ -63,7 +63,7 @@ class line_reader {
     const bool dated = has_own_date(dates_, text);
     written_.reset_unclear();
     const auto ms = dated ? written_.own_date(text) : std::nullopt;
-    if (!ms && written_.unclear()) to_.count_ambiguous_date();
+    if (!ms && written_.unclear()) to_.count_unusable_date();
     std::uint64_t ns = ms.value_or(0) * ns_per_ms;
     if (dated && !ms) ns = cloudflare_time(text);
     if (ns == 0) ns = undated_ns_;

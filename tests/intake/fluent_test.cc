@@ -315,7 +315,7 @@ TEST_CASE(
   delivery d = new_delivery();
   fluent_sender from;
   decode_fluent(read_fluent(message).value(), {}, from, d);
-  CHECK(d.ambiguous_dates() == 1);
+  CHECK(d.unusable_dates() == 1);
   const auto taken = outcome_of(std::move(d));
   CHECK(taken.records.at(0).ms == fluent_now * 1000);
 }

@@ -102,7 +102,7 @@ TEST_CASE(
   reader.begin(to, "10.0.0.1", from_unix_ms(test_now_ms));
   reader.read(R"({"short_message":"a","timestamp":"03/04/2026 14:03:01"})");
   reader.read(R"({"short_message":"b"})");
-  CHECK(to.ambiguous_dates() == 1);
+  CHECK(to.unusable_dates() == 1);
   CHECK(take_all(to).at(0).id.ms() == test_now_ms);
 }
 

@@ -110,7 +110,7 @@ class delivery {
   // Counts an entry without content, such as an empty line. Such an entry is not an error.
   void skip() { ++entries_; }
   // Counts an entry that gets its arrival time because its date is invalid or ambiguous.
-  void count_ambiguous_date() { ++ambiguous_dates_; }
+  void count_unusable_date() { ++unusable_dates_; }
   // Records that a label was dropped or shortened because of the limits in labels.h.
   void note_cut_label(std::string_view name);
 
@@ -135,7 +135,7 @@ class delivery {
   bool too_many_faults() const { return faults_.size() >= faults_max; }
   // Returns the number of records whose timestamps were out of range and were replaced.
   std::uint64_t redated() const { return redated_; }
-  std::uint64_t ambiguous_dates() const { return ambiguous_dates_; }
+  std::uint64_t unusable_dates() const { return unusable_dates_; }
   // Returns the number of entries that are stored in pieces because they are too long.
   std::uint64_t split() const { return split_; }
   std::uint64_t bytes() const { return bytes_; }
@@ -206,7 +206,7 @@ class delivery {
   std::uint64_t withheld_ = 0;
   std::uint64_t redated_ = 0;
   std::uint64_t split_ = 0;
-  std::uint64_t ambiguous_dates_ = 0;
+  std::uint64_t unusable_dates_ = 0;
   std::uint64_t first_arrival_ms_;
   bool keeps_fine_times_ = false;
   bool uses_exact_arrival_ = false;

@@ -309,7 +309,7 @@ env::awaitable<api::intake_answer> inlet::take_from(const http::request& r, line
   answer.entries = body.all->entries();
   answer.received_ms = body.all->now_ms();
   answer.faults = body.all->faults();
-  answer.warning = ambiguous_date_warning(body.all->ambiguous_dates());
+  answer.warning = ambiguous_date_warning(body.all->unusable_dates());
   if (env.clock.boot() >= until) co_return refuse(by, {503, std::string(busy)});
   // Write all lines at once, so that a request that is rejected for lack of space stores nothing.
   stored what{put(std::move(*body.all), by, promise_of(r)), std::move(answer)};
@@ -360,7 +360,7 @@ kept_mark inlet::put(intake::delivery all, const push_source& by, promise as) {
   }
   book().note_cut_labels(by.input, from, all.cut_labels());
   for (const auto& [code, lines] : {std::pair("timestamps_replaced", all.redated()),
-                                    std::pair("timestamps_invalid", all.ambiguous_dates()),
+                                    std::pair("timestamps_invalid", all.unusable_dates()),
                                     std::pair("lines_split", all.split())}) {
     if (lines > 0) book().report(code, by.input, from, lines);
   }
