@@ -66,6 +66,8 @@ class feature {
   virtual void on_ready(env::task_group& /*tasks*/) {}
   // Adds the feature's statistics, warnings and notes to the node's status.
   virtual void add_status(api::node_status& /*s*/) const {}
+  // Called before the status reads the loss log, to update stalls that no event begins or ends.
+  virtual void refresh_stalls() {}
   // Called during shutdown while the node still serves requests, so that work can be handed over.
   virtual env::awaitable<void> drain() { co_return; }
 };

@@ -192,6 +192,7 @@ api::node_status status_reporter::now() const {
     add_site_status(who.roster, *of_.members, *of_.formats, s);
   }
   for (const auto& f : *of_.features) f->add_status(s);
+  for (const auto& f : *of_.features) f->refresh_stalls();
   s.losses = env_.losses->entries();
   api::add_loss_notices(s.losses, s.attention, s.notes);
   for (auto* notices : {&s.attention, &s.notes}) {

@@ -129,7 +129,7 @@ std::vector<std::string> backup_feature::notes_for(const query& q) const {
 }
 
 // The entry is held, so that it lasts as long as the gaps are retained and cannot be dismissed.
-void backup_feature::add_status(api::node_status& /*s*/) const {
+void backup_feature::refresh_stalls() {
   const backup::gap_list gaps = retained_gaps();
   if (gaps.empty()) return gaps_.end();
   gaps_.begin({.from = std::ranges::min(gaps, {}, &backup::gap::from).from,

@@ -14,7 +14,7 @@ class backup_feature final : public feature {
   explicit backup_feature(const node_core& core);
 
   void add_routes(http::router& routes) override;
-  void add_status(api::node_status& s) const override;
+  void refresh_stalls() override;
   // Returns the notes for a query whose time range overlaps a gap.
   std::vector<std::string> notes_for(const query& q) const;
 
@@ -32,7 +32,7 @@ class backup_feature final : public feature {
 
   const node_core& core_;
   http::client client_;
-  mutable loss::stall gaps_{core_.env, "restored_with_gaps"};  // add_status() updates this.
+  loss::stall gaps_{core_.env, "restored_with_gaps"};
 };
 
 }  // namespace oklog::node
