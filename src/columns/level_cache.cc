@@ -85,7 +85,7 @@ std::string_view level_cache::level_without_messages(const cut_text& cut, const 
     if (p.role != level_role::message || p.kind != value_kind::quoted) emptied_ += cut.view(*value);
     ++value;
   }
-  return rules_.level(emptied_);
+  return rules_.level_of_keys(emptied_);
 }
 
 }  // namespace oklog::columns

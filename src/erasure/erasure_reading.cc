@@ -5,6 +5,7 @@
 #include "oklog/base/find_bytes.h"
 #include "oklog/base/utf8.h"
 #include "oklog/erasure/erasure_question.h"
+#include "oklog/query/other_reading.h"
 #include "oklog/query/shape.h"
 #include "oklog/query/spellings.h"
 
@@ -14,9 +15,16 @@ namespace {
 // The parser version is stored in `format`, because older versions reject an unknown value there.
 constexpr std::string_view reading_parameter = "format";
 
-parameters::value_type own_reading_mark() {
+// Names the oldest version with the same result, so that an upgrade stops only affected erasures.
+parameters::value_type own_reading_mark(const parameters& question) {
+  parameters conditions;
+  for (const auto& p : question) {
+    if (p.first == "where" || p.first == "search" || p.first == "extract") conditions.push_back(p);
+  }
+  const auto q = parse_query(conditions, wall_time());
+  const std::uint32_t rules = q ? oldest_rules_for(*q) : field_rules;
   return {std::string(reading_parameter),
-          "reading-" + std::to_string(field_rules) + "." + std::to_string(shape_rules)};
+          "reading-" + std::to_string(rules) + "." + std::to_string(shape_rules)};
 }
 
 bool is_reading_mark(const parameters::value_type& p) {
@@ -66,7 +74,7 @@ bool has_one_reading(const parameters& question) {
 }  // namespace
 
 parameters with_reading_mark(parameters question) {
-  if (!has_one_reading(question)) question.push_back(own_reading_mark());
+  if (!has_one_reading(question)) question.push_back(own_reading_mark(question));
   return question;
 }
 
@@ -81,7 +89,7 @@ bool has_reading_mark(const parameters& question) {
 
 bool reads_as_previewed(const parameters& question) {
   const auto mark = std::ranges::find_if(question, is_reading_mark);
-  return mark == question.end() ? has_one_reading(question) : *mark == own_reading_mark();
+  return mark == question.end() ? has_one_reading(question) : *mark == own_reading_mark(question);
 }
 
 bool is_stopped_by_reading(const erasure& e) {

@@ -21,8 +21,7 @@
 #include "oklog/intake/frames.h"
 #include "oklog/intake/logfmt.h"
 #include "oklog/intake/unpack.h"
-#include "oklog/query/fields.h"
-#include "oklog/query/reading/earlier_rules.h"
+#include "oklog/query/level.h"
 
 namespace oklog::intake {
 
@@ -85,7 +84,6 @@ bool is_known(std::string_view name) {
 struct gelf_reader::memory {
   gelf_parts parts;
   json_body json;
-  field_reader levels;
   std::string fields;
 
   delivery* to = nullptr;
@@ -191,8 +189,8 @@ void gelf_reader::memory::add(std::string_view text) {
   claim_known_as(labels, source_label, {"container"});
   const std::string_view level = json.text(all, "level").value_or("");
   const bool digit = level.size() == 1 && level[0] >= '0' && level[0] <= '7';
-  if (digit && added_formats::without([&] { return levels.level(text); }) == line_level::none) {
-    append_field(fields, "level", name(level_of_syslog(static_cast<unsigned>(level[0] - '0'))));
+  if (digit) {
+    append_sent_level(fields, text, level_of_syslog(static_cast<unsigned>(level[0] - '0')), docker);
   }
   to->set_labels(std::move(labels));
   const std::uint64_t ns = entry_time(json.text(all, "timestamp").value_or(""), *to);

@@ -8,6 +8,7 @@
 #include "oklog/query/fields.h"
 #include "oklog/query/json_line.h"
 #include "oklog/query/json_object.h"
+#include "oklog/query/reading/earlier_rules.h"
 #include "oklog/record/added_pairs.h"
 
 namespace oklog::intake {
@@ -74,7 +75,34 @@ void insert_fields(std::string& text, std::string_view message, std::size_t befo
   if (before < message.size()) text.append(" ").append(message.substr(before));
 }
 
+field_reader& sent_level_reader() {
+  thread_local field_reader reader;
+  return reader;
+}
+
+// Appends `sent_level_key` only if that corrects the line's level, because all other lines must
+// keep the text that earlier versions stored.
+void correct_level(std::string& fields, std::string_view message, line_level sent) {
+  field_reader& reader = sent_level_reader();
+  if (sent == line_level::none || message.starts_with('{') || reader.level(message) == sent) return;
+  std::string more = fields;
+  append_field(more, sent_level_key, name(sent));
+  if (reader.level(with_fields(message, more)) == sent) fields = std::move(more);
+}
+
 }  // namespace
+
+void append_sent_level(std::string& fields, std::string_view message, line_level sent,
+                       bool may_be_default) {
+  field_reader& reader = sent_level_reader();
+  const auto [own, earlier] =
+      added_formats::with_and_without([&] { return reader.level(message); });
+  if (earlier == line_level::none) return append_field(fields, "level", name(sent));
+  if (own == sent || (own != line_level::none && may_be_default)) return;
+  // A failed request keeps the level that its status implies.
+  if (own != line_level::none && reader.stated_level(message) == line_level::none) return;
+  correct_level(fields, message, sent);
+}
 
 void append_field(std::string& text, std::string_view name, std::string_view value) {
   if (!text.empty() && text.back() != ' ') text += ' ';
@@ -135,6 +163,7 @@ std::optional<unsigned> message_text::find_member(std::string_view name, std::st
 void message_text::add(std::string_view name, std::string_view value) {
   const auto member = find_member(name, value);
   if (!member) return append_field(fields_, name, value);
+  if (name == "level") correct_level(fields_, message_, level_of_word(value));
   if (*member < repeated_members_max) added_.set_repeated(added_.repeated | 1ULL << *member);
 }
 

@@ -13,8 +13,7 @@
 #include "oklog/intake/delivery.h"
 #include "oklog/intake/logfmt.h"
 #include "oklog/intake/sender_clock.h"
-#include "oklog/query/fields.h"
-#include "oklog/query/reading/earlier_rules.h"
+#include "oklog/query/level.h"
 
 namespace oklog::intake {
 namespace {
@@ -30,6 +29,20 @@ constexpr std::size_t line_buffer_bytes_max = 4096;
 // Returns true for parameters that describe the transport rather than the message.
 bool is_of_transport(const syslog_params::param& p) {
   return p.id == "timeQuality" || (p.id == "meta" && p.name == "sequenceId");
+}
+
+// Returns true if the severity may apply to all output of a program. `logger` uses "notice", and
+// programs that forward standard output and error use "info" and "err" and always add a timestamp.
+bool may_be_default(const syslog_message& m) {
+  constexpr unsigned err = 3;
+  constexpr unsigned notice = 5;
+  constexpr unsigned info = 6;
+  constexpr unsigned daemon = 3;
+  if (m.severity == notice) return true;
+  // Libraries also use "err", so it overrides a sentence such as "Note: payment failed".
+  const bool is_sentence = m.text.size() > 1 && is_letter(m.text[0]) && m.text[1] >= 'a';
+  return m.date &&
+         (m.severity == info || (m.severity == err && (m.facility == daemon || !is_sentence)));
 }
 
 }  // namespace
@@ -49,7 +62,6 @@ struct syslog_reader::memory {
   std::unordered_map<std::uint64_t, sender_clock> clocks;  // Keyed by a hash of machine and host.
   std::unordered_set<std::uint64_t> programs;              // Hashes of this hour's programs.
   std::uint64_t hour = 0;
-  field_reader levels;
   std::string fields;  // A buffer for the message's fields.
   std::string name;    // A buffer for a parameter's name.
   std::string value;
@@ -147,10 +159,8 @@ void syslog_reader::memory::add_fields(const syslog_message& m) {
     }
     append_field(fields, name, value);
   }
-  const auto own_level = [&] { return levels.level(m.text); };
-  if (m.severity && added_formats::without(own_level) == line_level::none) {
-    append_field(fields, "level", oklog::name(level_of_syslog(*m.severity)));
-  }
+  if (m.severity)
+    append_sent_level(fields, m.text, level_of_syslog(*m.severity), may_be_default(m));
 }
 
 syslog_reader::syslog_reader(syslog_terms terms) : m_(std::make_unique<memory>()) {

@@ -61,6 +61,7 @@ void take_priority(std::string_view& text, syslog_message& m) {
   const auto priority = parse_number<unsigned>(text.substr(1, end - 1));
   if (!priority || *priority > priority_max) return;
   m.severity = *priority % 8;
+  m.facility = *priority / 8;
   text.remove_prefix(end + 1);
 }
 
@@ -265,6 +266,7 @@ syslog_message read_syslog_message(std::string_view line, bool logplex) {
   if (line.starts_with("1 ")) {
     syslog_message newer;
     newer.severity = m.severity;
+    newer.facility = m.facility;
     const std::string_view rest = line.substr(2);
     if (read_new_form(rest, logplex, newer) || read_unix_form(rest, newer)) return newer;
   }

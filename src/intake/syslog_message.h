@@ -22,6 +22,7 @@ std::optional<std::int64_t> seconds_of(const date_text& date, std::int64_t near)
 // The parts of a message, as views into its text. Missing parts are empty.
 struct syslog_message {
   std::optional<unsigned> severity;  // 0 is the most severe, and 7 is debug.
+  unsigned facility = 0;
   std::optional<syslog_date> date;
   std::string_view host;
   std::string_view app;

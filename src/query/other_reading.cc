@@ -81,6 +81,18 @@ bool depends_on_reading(const query& q) {
   return q.list || q.where.search() != nullptr;
 }
 
+std::uint32_t oldest_rules_for(const query& q) {
+  std::uint32_t oldest = oldest_rules_for("");
+  const auto add = [&oldest](const field_condition* c) {
+    if (c == nullptr || !c->name().asks_text() || c->name().is_computed()) return;
+    oldest = std::max(oldest, oldest_rules_for(c->name().name()));
+  };
+  for (std::size_t i = 0; i < q.where.size(); ++i) add(&q.where[i]);
+  const search_filter* const search = q.where.search();
+  for (std::size_t i = 0; search != nullptr && i < search->size(); ++i) add(search->condition(i));
+  return oldest;
+}
+
 bool reads_differently(const answer_summary& said, const query& q) {
   return said.field_rules != field_rules && depends_on_reading(q);
 }

@@ -91,7 +91,7 @@ TEST_CASE("golden: version 1 frames decode to their original text and fields") {
     CHECK((thorough_reader().read(frames).value() == text));
     columns::reader block;
     REQUIRE(block.open(frames));
-    if (block.rules() != field_rules) continue;
+    if (!is_valid_for("status", block.rules())) continue;
     const std::vector<std::string> fields{"level", "status", "host", "tags", "took", "m", "bytes"};
     CHECK(field_comparison().difference(block, text, fields).empty());
   }

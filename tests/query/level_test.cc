@@ -94,7 +94,7 @@ TEST_CASE("A JSON level is recognized under many different keys") {
                 {"", R"({"level":3})"},
                 {"warn", R"({"levelno":30})"},
                 {"info", R"({"severityNumber":9})"},
-                {"info", R"({"PRIORITY":"6","MESSAGE":"ERROR"})"},
+                {"warn", R"({"PRIORITY":"4","MESSAGE":"ERROR"})"},
                 {"warn", R"({"s":"W","c":"NETWORK"})"},
                 {"debug", R"({"s":"D2","c":"NETWORK"})"},
                 {"info", R"({"@t":"2026-12-20","@mt":"started"})"},
@@ -125,7 +125,7 @@ TEST_CASE("Levels are detected for klog, Android and crash output") {
 
 TEST_CASE("A level= field sets the log level if its value is a known level name") {
   check_levels({{"info", "level=info msg=\"error, ignored\""},
-                {"error", "a=1 level=info lvl=error"},
+                {"info", "a=1 level=info lvl=error"},
                 {"warn", "time=10:00 LEVEL=Warning"},
                 {"", "GET /search?level=error&page=2"},
                 {"", "water level=high"},

@@ -217,12 +217,11 @@ TEST_CASE("The level that is found while splitting a line agrees with the field 
     CHECK((level.empty() || level == rules.level(line)));
     return level;
   };
-  CHECK(found("ERROR disk full level=info") == "info");
+  CHECK(found("a=1 b=\"x y\" level=info lvl=error") == "info");
   CHECK(found("level=WARNING msg=\"level=error\" trace_id=7") == "warn");
-  CHECK(found("lvl=debug level=error") == "error");
   for (const char* const line :
-       {"level=info lvl=error", "level=info LogLevel=error", "level=info SEVERITY=error",
-        "level=info level=audit", "<11>disk full level=info", "E1220 10:00:00.1 7 a.go] level=info",
+       {"lvl=debug level=error", "at=error level=info", "ERROR disk full level=info",
+        "level=audit level=info", "<11>level=info", "E1220 10:00:00.1 7 a.go] level=info",
         R"(level=info {"level":"error"})", "a=1"}) {
     CHECK(found(line).empty());
   }

@@ -37,7 +37,7 @@ class line_rules {
  public:
   virtual ~line_rules() = default;
 
-  // Returns the rules' version. Queries read a block's columns as fields only if it matches.
+  // Returns the rules' version. It determines which columns queries may read as fields.
   virtual std::uint32_t version() const = 0;
 
   // Sets `out` to the fields outside JSON, in order and without overlap. Returns the offset of the
@@ -53,6 +53,8 @@ class line_rules {
   // Returns the result of level() for the line that front() last accepted, if the fields that
   // front() found are enough to determine it. Otherwise returns "", and level() must be called.
   virtual std::string_view level_of_front() const = 0;
+  // Returns the level that the keys of a JSON object give it, or "" if its messages may matter.
+  virtual std::string_view level_of_keys(std::string_view object) = 0;
   virtual level_role role(std::string_view name) const = 0;
   // Infers a level when level() finds none. Every value counts, regardless of its `level_role`.
   virtual std::string_view implied_level(std::string_view line) = 0;

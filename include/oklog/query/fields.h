@@ -25,7 +25,16 @@ inline constexpr std::size_t fields_max = 10'000;         // The most fields lis
 
 // The version of the parsing rules. Results may be cached or merged between nodes only within one
 // version. Increase this number whenever a line's fields or level may change.
-inline constexpr std::uint32_t field_rules = 4;
+inline constexpr std::uint32_t field_rules = 5;
+
+// Returns the oldest version of the rules that reads this field as the current version does.
+inline std::uint32_t oldest_rules_for(std::string_view name) {
+  return name == "level" || without_wrappers(name) == "client" ? 5 : 4;
+}
+// Returns true if a column or summary that was written under `rules` is valid for this field.
+inline bool is_valid_for(std::string_view name, std::uint32_t rules) {
+  return rules >= oldest_rules_for(name) && rules <= field_rules;
+}
 
 // A field that holds every line's pattern (shape.h). Conditions refer to patterns by their IDs.
 inline constexpr std::string_view pattern_field = "_pattern";
@@ -156,6 +165,7 @@ class field_reader {
   field_survey survey(std::string_view text);
   field_survey survey_wrapped(const wrapped_line& wrapped);
   // Call these two after survey(). find_surveyed() skips embedded lines and keeps the survey valid.
+  // Use it for `level` only if surveyed_level() has found none.
   field_values find_surveyed(std::string_view name);
   line_level surveyed_level(std::string_view text);
 

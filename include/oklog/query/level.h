@@ -11,6 +11,10 @@ namespace oklog {
 enum class line_level : std::uint8_t { none, trace, debug, info, warn, error, fatal };
 inline constexpr std::size_t line_levels = 7;  // Includes `none`.
 
+// Inputs append a logging library's level under this key if the message would otherwise hide it.
+// Earlier field rules ignore the key, and it is not part of a line's pattern.
+inline constexpr std::string_view sent_level_key = "sent_level";
+
 // Returns a name such as "warn", or "" for `none`.
 std::string_view name(line_level level);
 

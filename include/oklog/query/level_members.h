@@ -11,7 +11,8 @@ namespace oklog {
 
 struct level_members {
   line_level level = line_level::none;
-  std::string_view message;  // Not decoded. Empty if there is no message.
+  std::string_view message = {};  // Not decoded. Empty if there is no message.
+  bool is_of_stream = false;      // If true, a level in `message` takes precedence over `level`.
 };
 level_members level_members_of(const json_object& json);
 

@@ -8,6 +8,8 @@ namespace oklog {
 
 // Returns true if the query's matches may differ between versions of `field_rules`.
 bool depends_on_reading(const query& q);
+// Returns the oldest version of `field_rules` that gives the query its current matches.
+std::uint32_t oldest_rules_for(const query& q);
 // Returns true if the node that sent the summary `said` may find different matches than this node.
 bool reads_differently(const answer_summary& said, const query& q);
 // Returns a query that finds at least the matches of `q` under any version of the parsing rules. It

@@ -18,6 +18,8 @@ constexpr std::int64_t linked_margin_ms = 60'000;
 constexpr std::size_t reported_shape_bytes_max = 400;
 // Patterns that an older version of oklog learned are saved under a key with this suffix.
 constexpr const char* inherited_suffix = "-inherited";
+// The entry with this suffix has no patterns. Its `learns_to` holds `corrections_known_at_`.
+constexpr const char* corrections_suffix = "-fields5";
 
 std::int64_t as_ms(duration d) {
   return std::chrono::duration_cast<std::chrono::milliseconds>(d).count();
@@ -78,6 +80,10 @@ void shape_evaluator::load_state(const alert_state& before) {
       saved != before.shapes.end()) {
     inherited_.merge(saved->second);
   }
+  if (const auto saved = before.shapes.find(basis_ + corrections_suffix);
+      saved != before.shapes.end()) {
+    corrections_known_at_ = saved->second.learns_to;
+  }
   const auto ours = before.shapes.find(basis_);
   if (ours == before.shapes.end()) return;
   memory_.merge(ours->second);
@@ -106,6 +112,13 @@ bool shape_evaluator::only_looks_new(std::string_view old_shape, std::int64_t at
     return some_expired || known->second.found == 0;
   }
   return false;
+}
+
+void shape_evaluator::note_corrected_fields(std::int64_t now) {
+  if (corrections_known_at_ != 0) return;
+  // A rule that has never run learns all of its patterns under the current rules.
+  corrections_known_at_ = memory_.read_to == 0 ? 1 : now + window_;
+  times_changed_ = true;
 }
 
 void shape_evaluator::note_first_line(std::int64_t at) {
@@ -161,10 +174,10 @@ seen_shape& shape_evaluator::remember(const std::string& id) {
 }
 
 void shape_evaluator::add(std::string_view shape, std::int64_t at, std::int64_t now,
-                          const ulid& line, std::string_view old_shape) {
+                          const ulid& line, std::string_view old_shape, bool may_be_old) {
   if (shape.empty() || (erased_ && erased_->meets(line, line))) return;
   if (!valid_utf8(shape)) {  // The pattern is saved as JSON, which requires valid UTF-8.
-    return add(with_replacements(shape), at, now, line, old_shape);
+    return add(with_replacements(shape), at, now, line, old_shape, may_be_old);
   }
   if (needs_sweep_) sweep();
   at = std::min(at, now);
@@ -176,7 +189,7 @@ void shape_evaluator::add(std::string_view shape, std::int64_t at, std::int64_t 
   entry.line = line;
   entry.last = rounded_up(at);
   const bool inherited = only_looks_new(old_shape, at);
-  if (const auto from = begins(); from && at >= *from && !inherited) {
+  if (const auto from = begins(); from && at >= *from && !inherited && !may_be_old) {
     entry.new_at = at;
     entry.found = std::max(now, memory_.reported + 1);
     has_unreported_ = true;
@@ -317,6 +330,8 @@ alert_state shape_evaluator::take_changes() {
       changes.shapes[basis_ + inherited_suffix].seen.emplace(*known);
   }
   if (!std::exchange(times_changed_, false) && changed_shapes_.empty()) return changes;
+  if (corrections_known_at_ != 0)
+    changes.shapes[basis_ + corrections_suffix].learns_to = corrections_known_at_;
   shape_memory& piece = changes.shapes[basis_] = times_of(memory_);
   for (const std::string& id : std::exchange(changed_shapes_, {})) {
     piece.seen.emplace(id, memory_.seen.at(id));
@@ -329,6 +344,8 @@ alert_state shape_evaluator::everything() const {
   all.shape_messages = messages_;
   all.shapes.emplace(basis_, memory_).first->second.trim();
   if (needs_old_shapes()) all.shapes.emplace(basis_ + inherited_suffix, inherited_);
+  if (corrections_known_at_ != 0)
+    all.shapes[basis_ + corrections_suffix].learns_to = corrections_known_at_;
   return all;
 }
 

@@ -40,8 +40,13 @@ class shape_evaluator final : public alert_source {
   // Returns the time from which to read stored matches to catch up after a restart or failover.
   std::int64_t start_reading(std::int64_t now);
   // Adds a match with timestamp `at` and ID `line`. Matches arrive roughly in order and may repeat.
+  // `may_be_old` means that similar lines may have existed without matching before an upgrade.
   void add(std::string_view shape, std::int64_t at, std::int64_t now, const ulid& line = {},
-           std::string_view old_shape = {});
+           std::string_view old_shape = {}, bool may_be_old = false);
+  // Call this before start_reading() if version 5 of `field_rules` changed the rule's matches.
+  void note_corrected_fields(std::int64_t now);
+  // Returns true if add() needs `may_be_old`, which lasts for one look-back period after that.
+  bool is_learning_corrections(std::int64_t at) const { return at < corrections_known_at_; }
   // Returns true for one look-back period after an upgrade, when add() also needs `old_shape`.
   bool needs_old_shapes() const { return !inherited_.seen.empty(); }
   // Records that all matches before `at` have been added.
@@ -102,6 +107,7 @@ class shape_evaluator final : public alert_source {
   bool needs_sweep_ = false;
   std::size_t added_since_sweep_ = 0;
   std::int64_t now_;
+  std::int64_t corrections_known_at_ = 0;
   std::int64_t overflowed_at_ = 0;
   std::int64_t message_lost_at_ = 0;
 };

@@ -7,6 +7,7 @@
 #include "oklog/base/text.h"
 #include "oklog/query/field_texts.h"
 #include "oklog/query/fields.h"
+#include "oklog/query/reading/earlier_rules.h"
 
 namespace oklog::input {
 namespace line_signs {
@@ -129,7 +130,8 @@ class usual_signs {
 
   line_level level_of(std::string_view line) {
     if (!fields_) fields_.emplace();
-    return fields_->level(line);
+    // A file that is read again after an upgrade must be split into the same records.
+    return added_formats::without([&] { return fields_->level(line); }, 4);
   }
 
   // Returns the offset of the last of the first `count` records that is not blank, or else the end.

@@ -124,6 +124,7 @@ void pass_spaces(std::string_view& text) {
 
 // Parses CLIENT - USER, which may have extra text before it or one extra value after it.
 bool take_client(std::string_view front, access_line& line) {
+  const char* const begin = front.data();
   const auto take_last = [&front] {
     front = front.substr(0, front.find_last_not_of(' ') + 1);
     const std::size_t space = front.rfind(' ');
@@ -140,7 +141,7 @@ bool take_client(std::string_view front, access_line& line) {
     client = take_last();
   }
   line.user = unless_dash(user);
-  line.client = unless_dash(client);
+  line.client = unless_dash(first_forwarded_address({begin, client.end()}, client));
   return true;
 }
 

@@ -21,6 +21,8 @@ class field_line {
   bool has_json() const { return has_json_; }
   // Returns true if json() is an object in the middle of the text. Its fields have lowest priority.
   bool has_json_within() const { return has_json_within_; }
+  // Returns true if front() follows the JSON.
+  bool json_is_first() const { return json_is_first_; }
   const json_object& json() const { return json_; }
 
  private:
@@ -31,6 +33,7 @@ class field_line {
   std::string_view front_;
   bool has_json_ = false;
   bool has_json_within_ = false;
+  bool json_is_first_ = false;
   json_object json_;
 };
 

@@ -74,6 +74,13 @@ bool has_clock(std::string_view word) {
   return false;
 }
 
+bool has_timestamp(std::string_view text) {
+  while (!text.empty()) {
+    if (has_clock(trim_left(take_until(text, ' '), "["))) return true;
+  }
+  return false;
+}
+
 bool is_day_or_month(std::string_view word) {
   if (word.size() != 3 || word[0] < 'A' || word[0] > 'Z') return false;
   return std::ranges::count(month_abbreviations, word) > 0 ||

@@ -19,6 +19,8 @@ struct syslog_priority {
 
 // Returns true if the word has a time of day, such as 10:00, T10:00:00.123Z or 10:00:00,123.
 bool has_clock(std::string_view word);
+// Returns true if any of the words in the text has a time of day.
+bool has_timestamp(std::string_view text);
 // Accepts abbreviations such as "Sun" and "Dec".
 bool is_day_or_month(std::string_view word);
 

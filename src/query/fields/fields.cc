@@ -1,21 +1,17 @@
 #include "oklog/query/fields.h"
 
 #include <algorithm>
-#include <array>
 #include <optional>
 #include <string_view>
 #include <vector>
 
-#include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
 #include "oklog/query/csv_columns.h"
 #include "oklog/query/derived_labels.h"
 #include "oklog/query/field_heads.h"
-#include "oklog/query/field_pairs.h"
 #include "oklog/query/field_texts.h"
 #include "oklog/query/json_object.h"
 #include "oklog/query/level.h"
-#include "oklog/query/level_members.h"
 #include "oklog/query/reading/earlier_rules.h"
 #include "oklog/record/pushed_labels.h"
 #include "query/fields/failed_request.h"
@@ -23,10 +19,8 @@
 #include "query/fields/field_escapes.h"
 #include "query/fields/field_line.h"
 #include "query/fields/field_list.h"
-#include "query/fields/field_time.h"
 #include "query/fields/framework_lines.h"
-#include "query/fields/level_head.h"
-#include "query/fields/level_programs.h"
+#include "query/fields/level_finder.h"
 #include "query/fields/line_fields.h"
 #include "query/fields/loose_json.h"
 #include "query/match/line_text.h"
@@ -44,7 +38,7 @@ void field_line::read_strictly(std::string_view text, field_texts& texts) {
   if (!line_text::is_whole(text, false)) text = line_text(text, false).view();
   text = texts.uncoloured(text);
   front_ = text;
-  has_json_ = has_json_within_ = false;
+  has_json_ = has_json_within_ = json_is_first_ = false;
   read_valid(text);
 }
 
@@ -57,7 +51,8 @@ void field_line::read_loose(std::string_view text, field_texts& texts) {
   const std::optional<std::string> mended = take_loose_objects(after);
   if (!mended || !json_.read(texts.copied(*mended))) return;
   if (after.empty()) return take_json(before);
-  if (trim(before).empty()) return take_json(after);
+  json_is_first_ = trim(before).empty();
+  if (json_is_first_) return take_json(after);
   has_json_within_ = true;
 }
 
@@ -81,16 +76,6 @@ void field_line::take_json(std::string_view front) {
   front_ = front;
 }
 
-// Finds the level of a line by the rules in docs/fields.md. Each thread needs its own finder.
-class level_finder {
- public:
-  line_level of(const field_line& line);
-
- private:
-  field_line message_;  // The message of a JSON line, which may itself be JSON.
-  field_texts texts_;
-};
-
 namespace {
 
 constexpr std::string_view of_the_text = "text.";
@@ -112,6 +97,21 @@ std::string last_part_of(std::string_view name) {
 std::string_view as_level(std::string_view value) {
   const line_level l = level_of_word(value);
   return l == line_level::none ? value : name(l);
+}
+
+// REQUIRES: the line has no level. A level name under its `level` key is then merely quoted.
+bool is_quoted_level(std::string_view value) {
+  if (!added_formats::corrected() || level_of_word(value) == line_level::none) return false;
+  added_formats::note_match();
+  return true;
+}
+
+// Returns the line as it would have been stored without `sent_level_key`, if it has that key.
+std::optional<std::string> without_sent_level(std::string_view text) {
+  static const byte_finder key(" " + std::string(sent_level_key) + "=");
+  const std::size_t at = key.find(text);
+  if (at == text.npos) return std::nullopt;
+  return std::string(text).erase(at, std::min(text.find(' ', at + 1), text.size()) - at);
 }
 
 }  // namespace
@@ -159,7 +159,11 @@ struct field_reader::buffers {
   line_shape read_shape(std::string_view text) {
     read(text);
     const auto [current, earlier] = added_formats::with_and_without([&] { return level(text); });
-    return {shaper.shape(text, line, earlier), current};
+    const std::optional<std::string> bare = without_sent_level(text);
+    if (!bare) return {shaper.shape(text, line, earlier), current};
+    read(*bare);
+    return {shaper.shape(*bare, line, added_formats::without([&] { return level(*bare); })),
+            current};
   }
 
   std::string_view shape_of(std::string_view text) {
@@ -195,7 +199,13 @@ struct field_reader::buffers {
     if (!request) of_line.list(fields);
     const bool failed = request ? is_failed_status(request->status)
                                 : is_failed_request(fields.all()) || is_failed_response();
-    return failed && !of_line.find_own(level_field, unused) ? line_level::error : line_level::none;
+    return failed && !find_custom_level(unused) ? line_level::error : line_level::none;
+  }
+
+  // Finds a level such as `audit` in a line that has no standard level. `out` must be empty.
+  bool find_custom_level(std::vector<std::string_view>& out) {
+    if (!of_line.find_own(level_field, out)) return false;
+    return std::erase_if(out, is_quoted_level) == 0 || !out.empty();
   }
 
   // Rails logs the status on a line that has neither a method nor a path.
@@ -218,7 +228,7 @@ struct field_reader::buffers {
     if (!wanted.is_level()) return of_line.find(wanted, values);
     const line_level l = level(text, is_row);
     if (l != line_level::none) values.push_back(name(l));
-    return l != line_level::none || of_line.find_own(level_field, values);
+    return l != line_level::none || find_custom_level(values);
   }
 };
 
@@ -324,6 +334,11 @@ std::span<const text_field> field_reader::all(std::string_view text, const label
   const line_level l = b_->level(text, is_row);
   b_->of_line.list(b_->fields);
   if (l != line_level::none) b_->fields.set(level_field, name(l), field_type::text);
+  if (l == line_level::none) {
+    b_->fields.drop([](const text_field& f, std::size_t) {
+      return f.name == level_field && is_quoted_level(f.value);
+    });
+  }
   if (is_row) b_->columns.list(text, b_->texts, b_->fields);
   return b_->fields.all();
 }
@@ -346,7 +361,8 @@ field_survey field_reader::survey_wrapped(const wrapped_line& wrapped) {
 
 field_values field_reader::find_surveyed(std::string_view name) {
   b_->values.clear();
-  const bool there = b_->of_line.find_own(name, b_->values);
+  const bool there = name == level_field ? b_->find_custom_level(b_->values)
+                                         : b_->of_line.find_own(name, b_->values);
   return {there ? truth::yes : truth::no, b_->values};
 }
 
@@ -372,106 +388,6 @@ line_level field_reader::implied_level(std::string_view text) {
   if (!mentions_failed_status(text)) return line_level::none;
   b_->read(text);
   return b_->level_by_status();
-}
-
-namespace {
-
-constexpr int messages_max = 3;  // Limits nested JSON messages, as in container logs.
-
-bool names_level(std::string_view key) {
-  constexpr std::array<std::string_view, 4> keys{"level", "lvl", "severity", "loglevel"};
-  return std::any_of(keys.begin(), keys.end(), [key](std::string_view k) {
-    return k.size() == key.size() && fold_ascii(key[0]) == k[0] && fold_ascii(key) == k;
-  });
-}
-
-// Quickly tests whether an = follows the ending of a level key. Most lines fail this test.
-bool may_have_level_pair(std::string_view text) {
-  for (std::size_t at = text.find('='); at != text.npos; at = text.find('=', at + 1)) {
-    if (at < 3) continue;
-    const char last = fold_ascii(text[at - 1]);
-    if ((last == 'l' || last == 'y') && fold_ascii(text[at - 2]) == (last == 'l' ? 'e' : 't')) {
-      return true;
-    }
-    if (last == 'l' && fold_ascii(text[at - 2]) == 'v') return true;
-  }
-  return false;
-}
-
-line_level level_of_pairs(std::string_view text) {
-  if (!may_have_level_pair(text)) return line_level::none;
-  line_level found = line_level::none;
-  field_pairs pairs(text);
-  while (const auto pair = pairs.next()) {
-    if (!names_level(pair->name)) continue;
-    const line_level l = level_of_word(pair->value);
-    if (l != line_level::none) found = l;
-  }
-  return found;
-}
-
-// Finds a level under the keys that `field_rules` 4 added. They are used only as a last resort.
-line_level level_of_longer_keys(std::string_view text) {
-  constexpr std::array<std::string_view, 4> keys{"log_level", "log.level", "levelname",
-                                                 "level_name"};
-  if (!added_formats::enabled() || text.find('=') == text.npos) return line_level::none;
-  if (text.find("level") == text.npos) return line_level::none;
-  field_pairs pairs(text);
-  while (const auto pair = pairs.next()) {
-    if (std::ranges::find(keys, pair->name) == keys.end()) continue;
-    added_formats::note_match();
-    return level_of_word(pair->value);
-  }
-  return line_level::none;
-}
-
-line_level level_of_plain(std::string_view text) {
-  if (text.empty()) return line_level::none;
-  if (const line_level l = level_of_klog(text); l != line_level::none) return l;
-  if (const line_level l = level_of_pairs(text); l != line_level::none) return l;
-  const std::string_view whole = text;
-  const std::optional<syslog_head> head = syslog_head_of(text);
-  if (head) {
-    const line_level l = level_of_false_syslog_head(head->host, head->app);
-    if (l != line_level::none) return l;
-    text = head->rest;
-  }
-  if (const line_level l = level_of_crash(text); l != line_level::none) return l;
-  if (const line_level l = level_of_head(text); l != line_level::none) return l;
-  // Do not mistake a level for syslog's program name, as in "TIME unbound[812:0] error:".
-  const bool has_app = head && level_of_usual_word(head->app) == line_level::none;
-  const line_level l = level_of_program(has_app ? text : whole, has_app);
-  return l != line_level::none ? l : level_of_longer_keys(text);
-}
-
-struct judged_line {
-  line_level level = line_level::none;
-  std::string_view message;  // Searched for a level if `level` is none.
-};
-
-judged_line judge(const field_line& line) {
-  if (const syslog_priority p(line.front()); p.end > 0) return {level_of_syslog(p.severity), {}};
-  level_members members;
-  if (line.has_json()) members = level_members_of(line.json());
-  if (members.level != line_level::none) return {members.level, {}};
-  const line_level l = level_of_plain(line.front());
-  if (l == line_level::none && line.has_json_within())
-    return {level_members_of(line.json()).level, {}};
-  return {l, members.message};
-}
-
-}  // namespace
-
-line_level level_finder::of(const field_line& line) {
-  judged_line judged = judge(line);
-  if (judged.message.empty()) return judged.level;
-  texts_.clear();
-  for (int i = 0; i < messages_max && judged.level == line_level::none && !judged.message.empty();
-       ++i) {
-    message_.read(texts_.decoded(judged.message), texts_);
-    judged = judge(message_);
-  }
-  return judged.level;
 }
 
 }  // namespace oklog

@@ -4,6 +4,7 @@
 #include <array>
 #include <bit>
 #include <initializer_list>
+#include <optional>
 
 #include "oklog/base/text.h"
 #include "query/fields/word_table.h"
@@ -33,9 +34,11 @@ enum class level_key : std::uint8_t {
   mongodb,
   zap,
   name,  // Used only inside a level object, as in {"level":{"name":"warn"}}.
-  // The value of this member identifies the program that wrote the line.
+  // The values of these members identify the program that wrote the line.
+  stream,
   facility,
   // The presence of these members identifies the program that wrote the line.
+  container,
   mongodb_component,
   serilog_time,
   zap_message,
@@ -86,6 +89,10 @@ constexpr word_table level_keys(std::array{
     key_word{"s", level_key::mongodb},
     key_word{"l", level_key::zap},
     key_word{"name", level_key::name},
+    key_word{"stream", level_key::stream},
+    key_word{"logname", level_key::stream},
+    key_word{"container_id", level_key::container},
+    key_word{"_container_id", level_key::container},
     key_word{"facility", level_key::facility},
     key_word{"syslog_facility", level_key::facility},
     key_word{"c", level_key::mongodb_component},
@@ -165,6 +172,9 @@ class level_object {
     // Prefer the inner level, because CloudNativePG forwards all PostgreSQL records as "info".
     line_level found = inner_level(level_key::record, level_key::postgres);
     if (found == line_level::none) found = own_level();
+    if (const auto key = message_of_stream(found); key && has(*key)) {
+      if (node(*key).kind == json_kind::text) return {found, value(*key), true};
+    }
     if (found != line_level::none) return {found, {}};
     if (has(level_key::serilog_time) && !has(level_key::serilog)) return {line_level::info, {}};
     return of_held_lines();
@@ -204,8 +214,7 @@ class level_object {
   }
 
   line_level own_level() const {
-    const std::uint64_t keys =
-        (there_ & (bit(level_key::facility) - 1)) | bit(level_key::log_level);
+    const std::uint64_t keys = (there_ & (bit(level_key::stream) - 1)) | bit(level_key::log_level);
     for (std::uint64_t left = keys; left != 0; left &= left - 1) {
       line_level found = level_under(first_of(left));
       if (found == line_level::none && first_of(left) == level_key::log_level) {
@@ -214,6 +223,19 @@ class level_object {
       if (found != line_level::none) return found;
     }
     return line_level::none;
+  }
+
+  // Returns the key of the message if `level` may merely stand for standard output or error.
+  std::optional<level_key> message_of_stream(line_level level) const {
+    if (level != line_level::info && level != line_level::error) return std::nullopt;
+    if (first_of(there_) == level_key::priority && is_syslog()) {
+      const bool is_default = level == line_level::info || has(level_key::container);
+      return is_default ? std::optional(level_key::message) : std::nullopt;
+    }
+    if (has(level_key::container) && has(level_key::gelf_message)) return level_key::gelf_message;
+    const std::string_view stream = value(level_key::stream);
+    if (!stream.ends_with("stdout") && !stream.ends_with("stderr")) return std::nullopt;
+    return has(level_key::log) ? level_key::log : level_key::shipped_line;
   }
 
   level_members of_held_lines() const {

@@ -25,15 +25,6 @@ bool has_only(std::string_view word, std::string_view bytes) {
   return !word.empty() && word.find_first_not_of(bytes) == word.npos;
 }
 
-// Words such as "note", "fail" and "alert" also begin ordinary sentences, so they do not count.
-line_level level_of_clear_word(std::string_view word) {
-  const line_level level = level_of_usual_word(word);
-  if (level == line_level::none) return level;
-  constexpr std::array<std::string_view, 7> unclear{"note",  "fail", "failure", "alert",
-                                                    "trace", "fine", "verbose"};
-  return std::ranges::count(unclear, fold_ascii(word)) > 0 ? line_level::none : level;
-}
-
 line_level level_of_severity_letter(std::string_view word) {
   return word.size() == 1 && has_only(word, "DIWEF") ? level_of_letter(word[0]) : line_level::none;
 }
@@ -249,6 +240,14 @@ class program_head {
 };
 
 }  // namespace
+
+line_level level_of_clear_word(std::string_view word) {
+  const line_level level = level_of_usual_word(word);
+  if (level == line_level::none) return level;
+  constexpr std::array<std::string_view, 7> unclear{"note",  "fail", "failure", "alert",
+                                                    "trace", "fine", "verbose"};
+  return std::ranges::count(unclear, fold_ascii(word)) > 0 ? line_level::none : level;
+}
 
 line_level level_of_program(std::string_view text, bool after_syslog_head) {
   if (!added_formats::enabled()) return line_level::none;

@@ -11,4 +11,7 @@ namespace oklog {
 // `after_syslog_head` is true if the text is the message that follows "TIME HOST APP: ".
 line_level level_of_program(std::string_view text, bool after_syslog_head);
 
+// Words such as "note", "fail" and "alert" also begin ordinary sentences, so they do not count.
+line_level level_of_clear_word(std::string_view word);
+
 }  // namespace oklog

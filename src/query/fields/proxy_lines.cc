@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "oklog/base/ip_network.h"
 #include "oklog/base/text.h"
+#include "oklog/query/reading/earlier_rules.h"
 #include "query/fields/field_time.h"
 
 namespace oklog {
@@ -104,7 +106,7 @@ class layout_reader {
       if (colon == value.npos || !all_digits(value.substr(colon + 1))) return false;
       value = trim(value.substr(0, colon), "[]");
     }
-    add(name, value);
+    add(name, name == "client" ? first_forwarded_address(value, value) : value);
     return true;
   }
 
@@ -151,6 +153,31 @@ bool list_aws_fields(std::string_view text, std::vector<head_field>& out) {
 }
 
 }  // namespace
+
+std::string_view first_forwarded_address(std::string_view text, std::string_view last) {
+  if (text.find(',') == text.npos || !added_formats::corrected()) return last;
+  std::string_view address;
+  std::string_view first;
+  for (int words = 0; !text.empty(); ++words) {
+    const std::string_view front = trim_right(text, ", ");
+    const bool is_listed = text.find(',', front.size()) != text.npos;
+    if (!is_listed && (words > 1 || !first.empty())) break;
+    text = front.substr(0, front.find_last_of(", ") + 1);
+    std::string_view word = trim(front.substr(text.size()), "\"()");
+    // Some load balancers add the port, as in 203.0.113.7:5120 and [2001:db8::7]:5120.
+    if (word.starts_with('[')) word = word.substr(1, word.find(']') - 1);
+    if (word.find(':') == word.rfind(':')) word = word.substr(0, word.find(':'));
+    if (parse_ip(word)) {
+      address = word;
+    } else if (words > 0 && word != "unknown") {
+      break;
+    }
+    if (is_listed) first = address;
+  }
+  if (first.empty()) return last;
+  added_formats::note_match();
+  return first;
+}
 
 bool list_proxy_fields(std::string_view text, std::vector<head_field>& out) {
   const std::size_t time = find_proxy_time(text);

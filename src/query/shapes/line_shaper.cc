@@ -5,6 +5,7 @@
 
 #include "oklog/base/text.h"
 #include "oklog/query/field_pairs.h"
+#include "oklog/query/reading/earlier_rules.h"
 #include "query/match/line_text.h"
 #include "query/shapes/message_member.h"
 
@@ -86,6 +87,11 @@ std::optional<std::string_view> line_shaper::part_shape(shaped_part part,
   }
   if (out_.full() || !failure_.empty() || written.empty()) return std::nullopt;
   if (is_bare_template(written)) out_.begin_failure();  // Distinguishes it from a real message.
+  // The message may quote a level, which is part of the pattern but not of the text so far.
+  if (part == shaped_part::member && written.find_first_of("{=<") != written.npos) {
+    thread_local field_reader reader;
+    out_.end_with(added_formats::without([&] { return reader.level(texts_.decoded(written)); }));
+  }
   return out_.shape();
 }
 

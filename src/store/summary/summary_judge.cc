@@ -10,7 +10,7 @@ namespace oklog {
 namespace {
 
 summary_page_ptr find_summary_page(const file_summaries* summaries, std::string_view name) {
-  if (summaries == nullptr || summaries->rules() != field_rules) return nullptr;
+  if (summaries == nullptr || !is_valid_for(name, summaries->rules())) return nullptr;
   const auto page = summaries->find(name);
   return page ? *page : nullptr;
 }

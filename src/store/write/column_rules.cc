@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf8.h"
 #include "oklog/query/field_pairs.h"
@@ -85,19 +84,12 @@ bool is_plain_key(std::string_view key) {
   });
 }
 
-// Updates the level that a line's pairs have determined so far. The last level key with a known
-// value wins. Other spellings of the key (such as `lvl`, `LogLevel` or `severity`) all end in "l"
-// or "y", so the level is left to the field reader if such a key follows.
-line_level level_after_pair(line_level so_far, const field_pair& pair) {
+// In a line that begins with pairs, the first level key with a known value wins. Returns that level
+// if the key is `level`, `none` if the field reader must decide, or nullopt if a later pair may.
+std::optional<line_level> level_by_leading_pair(const field_pair& pair) {
   if (pair.name == "level") return level_of_word(pair.value);
-  const char last = pair.name.empty() ? ' ' : fold_ascii(pair.name.back());
-  return last == 'l' || last == 'y' ? line_level::none : so_far;
-}
-
-// Returns true if the line may begin with a syslog priority ("<11>") or a klog header ("E1220"),
-// both of which take precedence over a level key.
-bool may_begin_with_level(std::string_view line) {
-  return line.size() > 1 && !is_digit(line[0]) && is_digit(line[1]);
+  if (level_of_word(pair.value) == line_level::none) return std::nullopt;
+  return line_level::none;
 }
 
 }  // namespace
@@ -113,13 +105,18 @@ std::optional<std::size_t> column_rules::front(std::string_view line,
   if (*object == line.npos && text.ends_with('\r')) text.remove_suffix(1);
   if (!add_heads(text, out)) return std::nullopt;
   const std::size_t heads = out.size();
-  line_level stated = line_level::none;
+  std::optional<line_level> stated;
+  std::size_t next_pair = 0;
   field_pairs pairs(text);
   while (const auto pair = pairs.next()) {
     if (pair->name.size() > column_name_bytes_max || pair->cef_escapes) return std::nullopt;
     const value_kind kind = pair->quoted ? value_kind::quoted : value_kind::word;
     out.push_back(value_in(line, pair->name, pair->value, kind));
-    stated = level_after_pair(stated, *pair);
+    if (stated) continue;
+    const bool is_leading = pair->name.data() == line.data() + next_pair;
+    stated = is_leading ? level_by_leading_pair(*pair) : line_level::none;
+    next_pair = std::size_t{out.back().begin} + out.back().size + (pair->quoted ? 1 : 0);
+    if (next_pair < line.size() && line[next_pair] == ' ') ++next_pair;
   }
   if (out.size() == heads && *object == line.npos && is_syslog_head(out)) return std::nullopt;
   if (heads > 0) {
@@ -131,7 +128,7 @@ std::optional<std::size_t> column_rules::front(std::string_view line,
     };
     if (std::ranges::adjacent_find(out, overlap) != out.end()) return std::nullopt;
   }
-  if (*object == line.npos && !may_begin_with_level(line)) front_level_ = stated;
+  if (*object == line.npos && stated) front_level_ = *stated;
   return std::min(*object, line.size());
 }
 
@@ -147,9 +144,16 @@ std::string_view column_rules::implied_level(std::string_view line) {
   return name(reader_.implied_level(line));
 }
 
-// Only a syslog priority takes precedence over the JSON object's level.
+std::string_view column_rules::level_of_keys(std::string_view object) {
+  const level_members found =
+      json_.read(trim_right(object)) ? level_members_of(json_) : level_members();
+  return found.is_of_stream ? "" : name(found.level);
+}
+
+// The object is certainly the whole message if at most a timestamp precedes it.
 bool column_rules::object_decides_level(std::string_view line) const {
-  return !line.starts_with('<');
+  const std::size_t at = std::min(line.find_first_not_of("0123456789-+:.,/TZ "), line.size());
+  return line.substr(at).starts_with("{\"") && (at == 0 || line[at - 1] == ' ');
 }
 
 bool column_rules::wraps_fields(std::string_view column,

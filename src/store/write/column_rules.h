@@ -24,6 +24,7 @@ class column_rules : public columns::line_rules {
                std::vector<columns::line_value>& out) override;
   std::string_view level(std::string_view line) override;
   std::string_view level_of_front() const override;
+  std::string_view level_of_keys(std::string_view object) override;
   columns::level_role role(std::string_view name) const override;
   std::string_view implied_level(std::string_view line) override;
   bool wraps_fields(std::string_view column,

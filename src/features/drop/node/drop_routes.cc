@@ -193,7 +193,8 @@ env::awaitable<result<wall_time>> drop_handlers::write(const http::request& by, 
     CO_TRY_LET(const query selects, drop::query_of(*what));
     const bool reads_fields = depends_on_reading(selects) || !what->by.empty();
     if (reads_fields && core.formats.nobody_lacks(cluster::drop_reading_format)) {
-      what->reading = field_rules;
+      what->reading =
+          std::max(oldest_rules_for(selects), oldest_rules_for(field_name(what->by).name()));
     }
     rule = drop::with_terms(std::move(rule), *what, std::move(author), now_ms);
   } else if (rule.current() != nullptr) {

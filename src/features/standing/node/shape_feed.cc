@@ -7,6 +7,8 @@
 #include "oklog/base/backoff.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
+#include "oklog/query/other_reading.h"
+#include "oklog/query/reading/earlier_rules.h"
 #include "oklog/query/shape.h"
 
 namespace oklog::node {
@@ -22,16 +24,31 @@ struct dated_shape {
   std::string shape;
   ulid line;
   std::string old_shape;
+  bool is_corrected = false;
 };
 
+// Returns true if version 4 of `field_rules` gave the line another level or client.
+bool has_corrected_field(std::string_view text) {
+  static const field_name client("text.client");
+  thread_local field_reader reader;
+  const auto read = [&] {
+    const line_level level = reader.level(text);
+    const field_values found = reader.find(client, {}, text);
+    return std::pair(level, std::string(found.values.empty() ? "" : found.values.front()));
+  };
+  const auto [current, earlier] = added_formats::with_and_without(read, 4);
+  return current != earlier;
+}
+
 std::vector<dated_shape> shapes_of_records(const batch& records, bool with_old,
-                                           standing::own_lines& ignored) {
+                                           bool with_corrections, standing::own_lines& ignored) {
   std::vector<dated_shape> all;
   all.reserve(records.records());
   records.for_each([&](const record_view& r) {
     if (ignored.contains(r.text)) return;
     all.push_back({static_cast<std::int64_t>(r.id.ms()), shape_of(r.text), r.id,
-                   with_old ? old_shape_of(r.text) : ""});
+                   with_old ? old_shape_of(r.text) : "",
+                   with_corrections && has_corrected_field(r.text)});
   });
   return all;
 }
@@ -91,6 +108,7 @@ env::awaitable<result<>> shape_feed::follow_once() {
     if (!evaluator_.begins()) co_return result<>{};
   }
   CO_TRY_LET(query q, api::parse_question(evaluator_.rule().question));
+  if (oldest_rules_for(q) >= 5) evaluator_.note_corrected_fields(now());
   begin_query_at(q, evaluator_.start_reading(now()));
   const std::int64_t begun = now();
   const rule_source::taker taker = [&](const rule_piece& piece) { return hear(piece, begun); };
@@ -113,11 +131,14 @@ env::awaitable<result<>> shape_feed::hear(const rule_piece& piece, std::int64_t 
 
 env::awaitable<void> shape_feed::take(const batch& records) {
   const bool with_old = evaluator_.needs_old_shapes();
-  const auto read = [&] { return shapes_of_records(records, with_old, with_.ignored); };
+  const bool with_corrections = evaluator_.is_learning_corrections(now());
+  const auto read = [&] {
+    return shapes_of_records(records, with_old, with_corrections, with_.ignored);
+  };
   const std::vector<dated_shape> all = co_await env::offload(env_.loop, read);
   const std::int64_t at = now();
   for (const dated_shape& line : all)
-    evaluator_.add(line.shape, line.at, at, line.line, line.old_shape);
+    evaluator_.add(line.shape, line.at, at, line.line, line.old_shape, line.is_corrected);
   // Stored lines arrive in time order, so reading can resume from this point after a restart.
   if (!live_ && !all.empty()) evaluator_.note_read(std::min(all.front().at, at - shapes_late_ms));
 }

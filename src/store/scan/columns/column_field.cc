@@ -5,6 +5,7 @@
 
 #include "oklog/base/assert.h"
 #include "oklog/base/bytes.h"
+#include "oklog/base/text.h"
 
 namespace oklog {
 namespace {
@@ -55,6 +56,7 @@ result<std::vector<std::uint32_t>> wrapper_columns(columns::reader& block) {
 
 result<> column_field::read(columns::reader& block, const field_name& name) {
   begin(block, name);
+  if (!is_valid_for(name.name(), block.rules())) return add_from_text(name);
   if (name.is_level()) {
     TRY_LET(const bool settled, add_levels());
     if (settled) return {};
@@ -102,6 +104,20 @@ void column_field::find_columns(std::string_view name) {
       named_.push_back(i);
     }
   }
+}
+
+result<> column_field::add_from_text(const field_name& name) {
+  std::string text;
+  TRY(block_->text(text));
+  const field_name of_text("text." + name.name());
+  source& s = next_source(no_column);
+  valueless_.clear();
+  std::string_view rest = text;
+  for (std::uint32_t line = 0; line < block_->lines(); ++line) {
+    add_found(reader_.find(of_text, {}, take_until(rest, '\n')), line, s, s.lines);
+  }
+  add_texts_and_valueless(s.lines, no_column, &source::lines);
+  return {};
 }
 
 // Returns true if the level column is enough. Lines without a level may still have a `level` key.
@@ -180,6 +196,7 @@ void column_field::take_line(std::span<const columns::occurrence> places, source
   const bool wanted = levels_.empty() || levels_[line] == no_level_;
   const std::size_t before = out.texts.size();
   bool has_container = false;
+  bool has_quoted_level = false;
   std::optional<std::string_view> head;
   for (const columns::occurrence& place : places) {
     const value_kind kind = block_->columns()[place.column].kind;
@@ -192,11 +209,13 @@ void column_field::take_line(std::span<const columns::occurrence> places, source
     if (!wanted || stands_for_missing(kind, value)) continue;
     if (kind == value_kind::head) {
       head = value;
+    } else if (!levels_.empty() && level_of_word(decoded(kind, value)) != line_level::none) {
+      has_quoted_level = true;  // The line has no level, so its message merely quotes this one.
     } else {
       out.texts.push_back(decoded(kind, value));
     }
   }
-  if (wanted && out.texts.size() == before) {
+  if (wanted && !has_quoted_level && out.texts.size() == before) {
     if (has_container) {
       valueless_.push_back(line);
     } else if (head) {

@@ -48,7 +48,7 @@ struct field_entry {
 // the next read(), provided that the block stays open. Errors come from reading the block.
 class column_field {
  public:
-  // Uses only name.name(). REQUIRES: block.rules() == field_rules.
+  // Uses only name.name(). Parses the text if the block's columns are outdated for this field.
   result<> read(columns::reader& block, const field_name& name);
   // Like read(), but ignores unsplit lines and wrapped lines. Do not use it for the level.
   result<> read_cut_lines(columns::reader& block, const field_name& name);
@@ -78,6 +78,7 @@ class column_field {
   void begin(columns::reader& block, const field_name& name);
   result<> add_named_columns();
   void find_columns(std::string_view name);
+  result<> add_from_text(const field_name& name);
   result<bool> add_levels();
   result<bool> columns_are_independent();
   result<> add_column(std::uint32_t column);

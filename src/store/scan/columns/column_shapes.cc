@@ -93,7 +93,7 @@ class shape_grouper {
   value_dictionary texts_;  // This numbers both values and the patterns of parts.
   value_dictionary groups_;
   std::vector<std::uint32_t> key_;
-  integer_cache short_keys_;  // Maps keys of at most two numbers to their groups.
+  integer_cache short_keys_;  // Maps keys of at most three numbers to their groups.
   bool may_blank_ = true;     // No object has a digit in its name.
   std::string blanked_;
 };
@@ -152,7 +152,11 @@ std::uint32_t shape_grouper::group_of(std::uint32_t line) {
   const auto add = [this] {
     return groups_.add({reinterpret_cast<const char*>(key_.data()), std::span(key_).size_bytes()});
   };
-  return key_.size() <= 2 ? short_keys_.get(key_.front(), key_.back(), add) : add();
+  if (key_.size() > 3) return add();
+  // The cache's slot depends on the low bits, so both numbers must affect those.
+  const std::uint64_t upper = key_.size() == 3 ? key_[1] : 0;
+  const std::uint64_t both = upper << 32 | (key_.back() + 31 * static_cast<std::uint32_t>(upper));
+  return short_keys_.get(key_.front(), static_cast<std::int64_t>(both), add);
 }
 
 std::uint32_t shape_grouper::effect_of(const shaping_value& value, std::string_view text) {

@@ -16,7 +16,7 @@ result<columns::reader*> columnar_block::open() {
 
 result<columns::reader*> columnar_block::open_fields() {
   TRY_LET(columns::reader* const reader, open());
-  return reader->rules() == field_rules ? reader : nullptr;
+  return is_valid_for("", reader->rules()) ? reader : nullptr;
 }
 
 result<> columnar_block::read(std::size_t offset, std::span<char> out) {

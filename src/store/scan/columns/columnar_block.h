@@ -23,7 +23,7 @@ class columnar_block final : private columns::byte_source {
 
   // Reads the directory once. Fails with `io`, `corruption` or `invalid` (for a newer format).
   result<columns::reader*> open();
-  // Like open(), but returns null if other field rules were used, so that only the text is usable.
+  // Like open(), but returns null if the columns are valid for no field (see is_valid_for()).
   result<columns::reader*> open_fields();
 
   std::uint64_t take_bytes_read() { return std::exchange(bytes_read_, 0); }

@@ -4,6 +4,7 @@
 
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
+#include "oklog/query/level_members.h"
 
 namespace oklog {
 namespace {
@@ -161,7 +162,11 @@ shape_plan plan_shapes(std::span<const columns::form_piece> form,
     if (piece.column != columns::form_piece::no_column) plan.values.push_back({piece.column});
   }
   plan.needs_text = !shape_planner(form, all, plan.values).plan();
-  for (shaping_value& value : plan.values) value.decides = value.decides && !plan.needs_text;
+  for (shaping_value& value : plan.values) {
+    // A pattern contains the level under the earlier rules, which the block does not store.
+    const bool may_be_level = level_use_of(all[value.column].name, '.') == level_use::key;
+    value.decides = (value.decides || may_be_level) && !plan.needs_text;
+  }
   return plan;
 }
 

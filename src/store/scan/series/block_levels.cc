@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/base/bytes.h"
+#include "oklog/base/text.h"
 #include "oklog/query/fields.h"
 #include "oklog/segment/block_values.h"
 #include "oklog/segment/packing.h"
@@ -22,6 +23,16 @@ std::string levels_as_half_bytes(std::span<const line_level> levels) {
 }  // namespace
 
 result<> read_levels(columns::reader& block, std::vector<line_level>& out) {
+  if (!is_valid_for("level", block.rules())) {
+    std::string text;
+    TRY(block.text(text));
+    field_reader reader;
+    out.clear();
+    for (std::string_view rest = text; !rest.empty();) {
+      out.push_back(reader.level(take_until(rest, '\n')));
+    }
+    return {};
+  }
   const std::span<const columns::column_info> all = block.columns();
   const auto found =
       std::ranges::find(all, columns::value_kind::level, &columns::column_info::kind);

@@ -15,7 +15,7 @@
 
 namespace oklog {
 
-// Fails if the block is unreadable. REQUIRES: block.rules() == field_rules.
+// Parses the text if the block's levels are outdated. Fails if the block is unreadable.
 result<> read_levels(columns::reader& block, std::vector<line_level>& out);
 
 // Adds levels to a text block. `complete` means that no line without a level has a `level` key.
