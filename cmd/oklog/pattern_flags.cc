@@ -4,13 +4,10 @@
 
 #include <algorithm>
 #include <array>
-#include <sstream>
 
 #include "oklog/base/ascii.h"
-#include "oklog/base/shell_word.h"
 #include "oklog/erasure/erasure_question.h"
 #include "oklog/query/entry_list.h"
-#include "oklog/query/no_match.h"
 #include "oklog/query/pattern_list.h"
 #include "oklog/query/query.h"
 #include "oklog/query/search_filter.h"
@@ -46,13 +43,6 @@ std::string_view operator_flag(const std::string& word) {
   return {};
 }
 
-word_list words_of(const std::string& phrase) {
-  std::istringstream in(phrase);
-  word_list words;
-  for (std::string word; in >> word;) words.push_back(std::move(word));
-  return words;
-}
-
 std::string joined(const word_list& words, const char* between) {
   std::string all;
   for (const std::string& word : words) all += (all.empty() ? "" : between) + word;
@@ -61,72 +51,6 @@ std::string joined(const word_list& words, const char* between) {
 
 std::string as_typed(const std::string& text) {
   return "\"" + excerpt(text) + "\"";
-}
-
-// Turns `status=502`, `status:502` or `status==502` into a -where condition. Empty if it is none.
-std::string condition_in(const std::string& word) {
-  constexpr std::string_view in_names =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_0123456789.@-";
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 11> operators{{{"==", "="},
-                                                                                     {"=~", "~"},
-                                                                                     {"!=", "!="},
-                                                                                     {"!~", "!~"},
-                                                                                     {">=", ">="},
-                                                                                     {"<=", "<="},
-                                                                                     {"=", "="},
-                                                                                     {">", ">"},
-                                                                                     {"<", "<"},
-                                                                                     {"~", "~"},
-                                                                                     {":", "="}}};
-  const std::size_t end = word.find_first_not_of(in_names);
-  if (end == word.npos || end == 0 || in_names.find(word[0]) > in_names.find('_')) return "";
-  for (const auto& [theirs, ours] : operators) {
-    if (word.compare(end, theirs.size(), theirs) != 0) continue;
-    const std::string value = word.substr(end + theirs.size());
-    // "http://n1" and "std::string" are none.
-    if (value.empty() || (theirs == ":" && value.find_first_of("/:") == 0)) return "";
-    std::string condition = word.substr(0, end) + std::string(ours) + value;
-    return where_clause::make({condition}, false) ? condition : "";
-  }
-  return "";
-}
-
-// If some words look like conditions: a command line with -where for those, and the other words.
-std::string flags_for_conditions(const word_list& patterns) {
-  std::string conditions;
-  word_list others;
-  for (const std::string& pattern : patterns) {
-    for (const std::string& word : words_of(pattern)) {
-      const std::string condition = condition_in(word);
-      if (!condition.empty()) {
-        conditions += " -where " + shell_word(excerpt(condition));
-      } else if (operator_flag(word).empty()) {
-        others.push_back(as_typed(word));
-      }
-    }
-  }
-  if (conditions.empty()) return "";
-  return (others.empty() ? "" : " ") + joined(others, " -and ") + conditions;
-}
-
-std::string about_pattern(const std::string& pattern) {
-  const std::string by_operators = flags_for_operators(words_of(pattern));
-  if (!by_operators.empty()) {
-    return "; to combine words with AND, OR or NOT, use flags: oklog query " + by_operators;
-  }
-  if (pattern.size() > 2 && pattern.front() == '"' && pattern.back() == '"') {
-    return "; the quotation marks were treated as part of the text to search for";
-  }
-  if (pattern.find('*') != pattern.npos) {
-    return "; * is not a wildcard here, and words already match anywhere in a line. To allow any "
-           "text between two words, use -regex 'one.*two'";
-  }
-  const word_list words = words_of(pattern);
-  if (words.size() < 2) return "";
-  word_list quoted;
-  for (const std::string& word : words) quoted.push_back(as_typed(word));
-  return "; to find lines that contain all of these words in any order, run: oklog query " +
-         joined(quoted, " -and ");
 }
 
 search_setting setting_of_flags(const pattern_flags& p) {
@@ -294,7 +218,13 @@ void apply_search(pattern_flags& p) {
   if (!lowered.rest.children.empty()) p.search = {search_text(lowered.rest)};
 }
 
-std::optional<int> check(const flags& f, const pattern_flags& p) {
+void say_warnings(const char* verb, const parameters& asked, warning_level least) {
+  for (const query_warning& w : query_warnings(asked, least)) {
+    (void)say(verb, "warning: " + w.text, exit_done);
+  }
+}
+
+std::optional<int> check(const flags& f, const pattern_flags& p, warning_level least) {
   if (p.output != "text" && p.output != "json" && p.output != "raw") {
     return f.wrong("o",
                    f.has("top") ? "must be text, json, csv or raw" : "must be text, json or raw");
@@ -324,9 +254,7 @@ std::optional<int> check(const flags& f, const pattern_flags& p) {
   if (p.invert && p.list_file.given()) {
     return f.wrong("invert", "cannot be combined with -list. To exclude a word, use -not WORD");
   }
-  for (const std::string& warning : condition_warnings(p.as_typed())) {
-    (void)say(f.verb().c_str(), "warning: " + warning, exit_done);
-  }
+  say_warnings(f.verb().c_str(), p.as_typed(), least);
   return std::nullopt;
 }
 
@@ -428,22 +356,6 @@ std::string about_all_words(const std::string& verb, const word_list& words) {
   return "looking for lines with " + joined(quoted, " and ") +
          ", in any order. To search for the exact phrase, run: oklog " + verb + " " +
          as_typed(joined(words, " "));
-}
-
-std::string meant_by(const pattern_flags& p) {
-  if (p.regex) return "";
-  word_list all = p.patterns;
-  all.insert(all.end(), p.also.begin(), p.also.end());
-  const std::string by_conditions = flags_for_conditions(all);
-  if (!by_conditions.empty()) {
-    return "; the words were searched for as plain text. To filter by a field or label, use "
-           "-where: oklog query" +
-           by_conditions;
-  }
-  for (const std::string& pattern : all) {
-    if (std::string about = about_pattern(pattern); !about.empty()) return about;
-  }
-  return "";
 }
 
 }  // namespace oklog::cmd

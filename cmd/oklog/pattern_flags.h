@@ -14,6 +14,7 @@
 #include "oklog/query/extraction.h"
 #include "oklog/query/matcher.h"
 #include "oklog/query/query.h"
+#include "oklog/query/warnings.h"
 #include "oklog/query/where.h"
 
 namespace oklog::cmd {
@@ -73,8 +74,12 @@ void split_patterns(pattern_flags& p);
 // Moves as much of -search as possible into the other flags, which nodes of all versions know.
 // Call it when those are complete. A search that is not valid stays, for check() to refuse.
 void apply_search(pattern_flags& p);
-// On error, prints it and returns the exit code. Warns of conditions that are easily misread.
-std::optional<int> check(const flags& f, const pattern_flags& p);
+// Prints the query's warnings on stderr.
+void say_warnings(const char* verb, const parameters& asked,
+                  warning_level least = warning_level::probable);
+// On error, prints it and returns the exit code. Also prints the query's warnings.
+std::optional<int> check(const flags& f, const pattern_flags& p,
+                         warning_level least = warning_level::probable);
 // The same for an -extract whose fields are neither in a condition nor in `used`. Call check()
 // first.
 std::optional<int> check_extract(const flags& f, const pattern_flags& p,
@@ -101,9 +106,5 @@ std::string flags_for_operators(const std::vector<std::string>& words);
 void look_for_all(pattern_flags& p, const std::vector<std::string>& words);
 // Explains that to a user who may have meant a phrase. `verb` is the command.
 std::string about_all_words(const std::string& verb, const std::vector<std::string>& words);
-
-// After a search that found nothing: what the patterns may have meant, and the flag for it. Empty
-// if there is no guess.
-std::string meant_by(const pattern_flags& p);
 
 }  // namespace oklog::cmd

@@ -8,10 +8,12 @@
 #include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/api/saved_documents.h"
+#include "oklog/api/saved_question.h"
 #include "oklog/base/json.h"
 #include "oklog/document/refusals.h"
 #include "oklog/http/refusals.h"
 #include "oklog/query/terminal.h"
+#include "oklog/query/warnings.h"
 
 namespace oklog::api {
 namespace {
@@ -248,8 +250,10 @@ env::awaitable<result<>> handle_write_document(document_service& service,
   const auto done = co_await service.write(r, *of, std::move(next));
   if (done) {
     out.set("ETag", "\"" + format(done->at) + "\"");
-    const ordered_json answer = edition_json(of->name, *done);
-    co_return co_await send_document(out, 200, answer);
+    const auto asked = read_question(text_in(parse_json(done->text), "question"));
+    const std::string body = with_warnings(json_text(edition_json(of->name, *done)) + "\n",
+                                           asked ? *asked : parameters());
+    co_return co_await out.send_json(200, body, http::json_headers::utf8_no_store);
   }
   const auto now = newest_shown(view_of_client(r, viewer, of), service.shelf(), *of);
   if (done.error().code == errc::conflict && now) {

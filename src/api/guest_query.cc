@@ -17,13 +17,13 @@ bool sees_audit(const access::principal& who, const query& q) {
   return who.role == access::role::admin && named;
 }
 
+}  // namespace
+
 parameters with_own_parameters(const http::request& r, parameters before) {
   before.reserve(before.size() + r.query.size());
   for (const http::parameter& p : r.query) before.emplace_back(p.name, p.value);
   return before;
 }
-
-}  // namespace
 
 void restrict_query(const access::principal& who, query& q) {
   q.without_audit = q.without_audit || !sees_audit(who, q);

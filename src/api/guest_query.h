@@ -22,6 +22,9 @@ struct question_setting {
 env::awaitable<result<std::shared_ptr<const entry_list>>> list_named_in(const parameters& params,
                                                                         list_service* lists);
 
+// Appends the parameters in the request's URL to `before`.
+parameters with_own_parameters(const http::request& r, parameters before);
+
 // Restricts `q` to the topics that `who` may read. If no topics remain, the query matches nothing.
 void restrict_query(const access::principal& who, query& q);
 // Parses and restricts a request's query. `before` is prepended to the request's parameters.

@@ -1,10 +1,12 @@
 #include "oklog/api/search_api.h"
 
+#include "api/guest_query.h"
 #include "api/params.h"
 #include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/http/refusals.h"
 #include "oklog/query/search.h"
+#include "oklog/query/warnings.h"
 
 namespace oklog::api {
 namespace {
@@ -16,7 +18,8 @@ env::awaitable<result<>> handle_search(const http::request& r, http::responder& 
     out.set(http::refusal_header, "search_too_large");
     co_return described.error();
   }
-  co_return co_await out.send_json(200, *described + "\n", http::json_headers::utf8_no_store);
+  const std::string body = with_warnings(*described + "\n", with_own_parameters(r, {}));
+  co_return co_await out.send_json(200, body, http::json_headers::utf8_no_store);
 }
 
 }  // namespace

@@ -166,26 +166,6 @@ TEST_CASE(
   CHECK(inquire({{"search", "a=x b=x c=x d=x e=x f=x g=x h=x i=x"}}).probes == line_probes_max);
 }
 
-TEST_CASE("why: a -where condition that looks like -search syntax causes a warning", "[query]") {
-  for (const char* condition :
-       {"status=500,502", "status!=500, 502", "path=/api/*", "user=*", "msg=no such*",
-        "status=(500 OR 502)", "user=\"ann\"", "status:500", "a=1 OR b=2", "a==1", "a=~x"}) {
-    CAPTURE(condition);
-    const auto warnings = condition_warnings({{"where", condition}});
-    REQUIRE(warnings.size() == 1);
-    CHECK_THAT(warnings.front(), Catch::Contains("-search"));
-  }
-  for (const char* condition :
-       {"status=500", "status != 500", "user", "!user", "msg=sorry, no milk", "path~^/a.*,b",
-        "a~(x|y) z", "a=", "error=<nil>", "took>=1s", "url=http://a/b?c=d", "a/b=c", "@t=1",
-        "\"a b\"=c", "ip=10.0.0.1", "ip<<10.0.0.0/8,::1", "ip!<<::1", "_pattern=a,b",
-        "name=Ann Lee"}) {
-    CHECK(condition_warnings({{"where", condition}}).empty());
-  }
-  CHECK_THAT(condition_warnings({{"where", "ip!=10.0.0.0/8"}}).at(0), Catch::Contains("ip!<<10."));
-  CHECK_THAT(condition_warnings({{"search", "ip!=fd00::/8"}}).at(0), Catch::Contains("-ip<<fd00"));
-}
-
 TEST_CASE("search: curly quotes are treated as ordinary quotes, but only if they come in pairs",
           "[query]") {
   const auto canonical = [](const std::string& typed) {

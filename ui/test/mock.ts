@@ -175,7 +175,7 @@ export class Mock {
     if (url.pathname === "/store/why") return json(res.setHeader("X-Oklog-Search", "1"), { reasons: this.reasons });
     const typed = url.searchParams.get("search");
     if (url.pathname === "/store/search" && this.knowsSearch)
-      return json(res, this.parsed.get(typed!) ?? plainText(typed!, url.searchParams.has("case")));
+      return json(res, this.parsed.get(typed!) ?? plainText(typed ?? "", url.searchParams.has("case")));
     if (typed !== null && this.knowsSearch) res.setHeader("X-Oklog-Search", "1");
     this.asked.push({ path: url.pathname, params: url.searchParams });
     this.events.emit("asked");

@@ -6,9 +6,10 @@
 #include "cmd/oklog/drop/drop_screen.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/keep/keep_screen.h"
+#include "cmd/oklog/standing/standing_flags.h"
 #include "oklog/api/saved_question.h"
 #include "oklog/base/percent.h"
-#include "oklog/query/no_match.h"
+#include "oklog/base/text.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -73,6 +74,7 @@ class config_planner {
   // Adds the change to the plan, or records an error if the change is rejected.
   env::awaitable<result<>> add(config_change change) {
     const result<bool> needed = co_await examine(change);
+    if (needed && change.typed != nullptr) co_await check_queries(change);
     if (needed && !*needed) ++plan_.unchanged;
     if (needed && *needed) plan_.changes.push_back(change);
     if (needed) co_return result<>{};
@@ -119,12 +121,35 @@ class config_planner {
         list_in(change.after.document, "notify").empty()) {
       change.preview += "This alert will not notify anyone, because it has no `notify` key.\n";
     }
-    if (const auto asked = api::read_question(text_in(change.after.document, "question"))) {
-      for (const std::string& warning : condition_warnings(*asked)) {
-        change.preview += wrapped(warning, "warning: ");
+    co_return true;
+  }
+
+  // Unchanged objects are checked too, so that a rule that was saved earlier also gets its
+  // warnings.
+  env::awaitable<void> check_queries(config_change& change) const {
+    const ordered_json& document = change.after.document;
+    const std::string question = text_in(document, "question");
+    std::vector<std::string> queries{question, text_in(document, "query")};
+    for (const auto& panel : list_in(document, "panels"))
+      queries.push_back(text_in(panel, "query"));
+    const bool changes = change.what != config_action::take_over;
+    for (const std::string& text : queries) {
+      const auto asked = api::read_question(trim_left(text, "?"));
+      for (const query_warning& w : query_warnings(asked ? *asked : parameters())) {
+        // These two warnings are part of the preview on stdout, which scripts may read.
+        if (changes && text == question &&
+            (w.code == "where_syntax" || w.code == "network_as_text")) {
+          change.preview += wrapped(w.text, "warning: ");
+        } else {
+          (void)say("config", "warning: " + change.typed->mistake(w.parameter + ": " + w.text),
+                    exit_done);
+        }
       }
     }
-    co_return true;
+    const bool in_time = cluster_.by.environment().clock.boot() < probing_end_;
+    if (!changes || question.empty() || !in_time) co_return;
+    const std::string warning = co_await warning_from_lines(cluster_.by, cluster_.node, question);
+    if (!warning.empty()) (void)say("config", change.title() + ": " + warning, exit_done);
   }
 
   // Computes the new document, the differences and the action that `form` requires.
@@ -231,6 +256,8 @@ class config_planner {
   const config_cluster& cluster_;
   const config_options& o_;
   const config_files& files_;
+  // After this time, no more rules are compared with the stored lines.
+  const boot_time probing_end_ = cluster_.by.environment().clock.boot() + std::chrono::seconds(10);
   json sets_;                      // Maps "KIND/NAME" to the set that owns the object.
   standing::receivers receivers_;  // The receivers that will exist once the plan is applied.
   config_plan plan_;

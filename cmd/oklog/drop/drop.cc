@@ -94,7 +94,7 @@ env::awaitable<result<>> send_drop_rule(env::environment env, const drop_options
   const http::method how = saves ? http::method::put : http::method::get;
   CO_TRY_LET(const std::string body, co_await ask_about_drops(env, how, url));
   CO_TRY_LET(const drop::plan plan, drop::parse_plan(body));
-  if (o.json) (void)write_out(body);
+  if (o.json) (void)write_out(drop::to_json(plan));  // The warnings were printed on stderr.
   if (!o.json && (o.yes || !saves)) (void)write_out(drop_add_screen(plan, o));
   if (o.anyway || plan.objections.empty()) co_return result<>{};
   std::vector<std::string> why(plan.objections.size());

@@ -26,12 +26,6 @@ namespace {
 constexpr std::uint64_t quick_probe_bytes = 4 << 20;
 constexpr std::uint64_t thorough_probe_bytes = 256 << 20;
 
-// Few lines hold these, and most expressions do.
-bool looks_like_regex(const std::string& pattern) {
-  return pattern.find('|') != pattern.npos || pattern.find(".*") != pattern.npos ||
-         pattern.find('\\') != pattern.npos || pattern.starts_with('^') || pattern.ends_with('$');
-}
-
 // Somebody has given us something to read, which a question to a store leaves alone.
 bool input_waits() {
   struct stat input {};
@@ -58,9 +52,20 @@ std::string misplaced(const query_options& o) {
 // Empty if a warning has already said what is wrong with it.
 parameters question_to_explain(const query_options& o) {
   parameters asked = o.pattern.as_typed();
-  if (!condition_warnings(asked).empty()) return {};
+  if (!query_warnings(asked, warning_level::certain).empty()) return {};
   if (!stderr_is_terminal()) asked.emplace_back("quick", "1");
   return asked;
+}
+
+// Returns the first warning that was not printed before the search, or "". The node's explanation
+// is more specific than a warning about a search or a condition, so it replaces such a warning.
+std::string unsaid_warning(const pattern_flags& p, bool about_patterns, bool explained) {
+  for (const query_warning& w : query_warnings(p.as_typed(), warning_level::hint)) {
+    const bool of_pattern = w.parameter == "q" || w.parameter == "and";
+    if (w.level == warning_level::certain || w.parameter == "not") continue;
+    if (of_pattern ? about_patterns : !explained) return w.text;
+  }
+  return "";
 }
 
 void say_no_match(const char* verb, const query_options& o, const no_match_answer& why,
@@ -81,10 +86,10 @@ void say_no_match(const char* verb, const query_options& o, const no_match_answe
   }
   // A script that uses -q has explicitly chosen to search for literal text.
   const bool unclear = !o.word_hinted && (stderr_is_terminal() || !o.words.empty());
-  const std::string literal = unclear ? about_literal_patterns(o.pattern) : "";
+  const std::string literal = unsaid_warning(o.pattern, unclear, !why.reasons.empty());
   for (const std::string& guess : {literal, misplaced(o)}) {
     if (guess.empty() || o.quiet) continue;
-    (void)say(verb, std::string(trim_left(guess, ";. ")), exit_failed);
+    (void)say(verb, guess, exit_failed);
   }
   if (why.reasons.empty()) return;
   std::string text = why.sentence();
@@ -159,14 +164,6 @@ std::string found_nothing(const query_options& o, wall_time now) {
     text += " from " + format_local(from->ms()) + " to " + format_local(to->ms());
   }
   return text;
-}
-
-std::string about_literal_patterns(const pattern_flags& p) {
-  if (p.searched) return "";
-  if (!p.regex && std::ranges::any_of(p.patterns, looks_like_regex)) {
-    return "; the pattern was searched for as literal text. For a regular expression, add -regex";
-  }
-  return meant_by(p);
 }
 
 env::awaitable<void> say_why_nothing(const char* verb, query_session& s) {

@@ -10,8 +10,6 @@ namespace oklog::cmd {
 
 // Which time was searched, by this machine's clock.
 std::string found_nothing(const query_options& o, wall_time now);
-// Which flag the patterns seem to lack. It needs no lines, so it works for pipes. May be empty.
-std::string about_literal_patterns(const pattern_flags& p);
 
 // Prints the node's reason (query/no_match.h) on stderr, if it has one. Also suggests -from if the
 // default time range was searched.

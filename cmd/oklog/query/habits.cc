@@ -242,20 +242,12 @@ std::optional<int> translate_habits(const flags& f, std::vector<std::string>& ar
 }
 
 bool hint_at_where(const std::string& verb, const std::vector<std::string>& words) {
-  const auto in_name = [](char c) { return is_alphanumeric(c) || c == '_' || c == '.'; };
   for (const std::string& word : words) {
-    if (word.starts_with('{') && word.find("=\"") != word.npos) {
-      hint_at_text(verb, word, "Instead of a LogQL selector, use -where, as in -where app=web");
+    for (const query_warning& w : query_warnings({{"q", word}}, warning_level::hint)) {
+      if (w.code != "condition" && w.code != "logql") continue;
+      (void)say(verb.c_str(), w.text, exit_done);
       return true;
     }
-    const condition_text c = split_condition(word);
-    const bool condition = !c.name.empty() && !c.value.empty() && word.find(' ') == word.npos &&
-                           std::ranges::all_of(c.name, in_name);
-    if (!condition || !where_clause::make({word}, false)) continue;
-    hint_at_text(verb, word,
-                 "To filter by a field or label, use -where, as in `oklog " + verb + " -where " +
-                     word_to_type(word) + "`");
-    return true;
   }
   return false;
 }

@@ -370,8 +370,8 @@ void complete(const flags& f, query_options& o) {
   if (all_stored && !o.follow && !o.from_given) o.from = since_ever;
 }
 
-std::optional<int> check(const flags& f, const query_options& o) {
-  if (auto code = check(f, o.pattern)) return code;
+std::optional<int> check(const flags& f, const query_options& o, warning_level least) {
+  if (auto code = check(f, o.pattern, least)) return code;
   if (auto code = check_list_search(f, o)) return code;
   if (auto code = check_numbers(f, o)) return code;
   if (auto code = check_together(f, o)) return code;

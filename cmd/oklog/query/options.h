@@ -59,8 +59,8 @@ struct query_options {
   std::vector<std::string> words;       // the bare arguments that are search words
   bucket_flags bucket_access;           // for -files s3://...
   std::uint64_t bucket_query_max = bucket::options().query_bytes_max;
-  bool file_alone = false;  // for `tail`: a single word may be a file
-  bool previous = false;    // for `logs`: containers before their restart
+  bool file_alone = false;   // for `tail`: a single word may be a file
+  bool previous = false;     // for `logs`: containers before their restart
   std::string possible_pod;  // For `logs`, this is a search word that may be meant as a pod.
   bool pod_prefix = false;
   bool word_hinted = false;  // If true, a hint has already explained how a word was interpreted.
@@ -99,6 +99,7 @@ std::string about_stray_words(const flags& f, const query_options& o);
 // If all files are directories: the first that holds no node's data. Otherwise empty.
 std::string foreign_directory(const query_options& o);
 // On error, prints it and returns the exit code.
-std::optional<int> check(const flags& f, const query_options& o);
+std::optional<int> check(const flags& f, const query_options& o,
+                         warning_level least = warning_level::probable);
 
 }  // namespace oklog::cmd

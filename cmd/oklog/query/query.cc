@@ -172,7 +172,9 @@ int run_search(flags& f, query_options& o, const std::vector<std::string>& args)
 
 int run_parsed_search(const flags& f, query_options& o) {
   complete(f, o);
-  if (auto code = check(f, o)) return *code;
+  // Less certain warnings wait for an empty result, which never comes with -f.
+  const auto least = o.follow && o.words.empty() ? warning_level::probable : warning_level::certain;
+  if (auto code = check(f, o, least)) return *code;
   // Beside files one of them may be a file that is missing.
   if (o.words.size() > 1 && (stderr_is_terminal() || !o.files.empty())) {
     (void)say(f.verb().c_str(), about_all_words(f.verb(), o.words), exit_done);

@@ -121,7 +121,8 @@ int run_stream(const std::vector<std::string>& args) {
   if (auto code = take_stream_words(f, words, o.pattern)) return *code;
   split_patterns(o.pattern);
   apply_search(o.pattern);
-  if (auto code = check(f, o.pattern)) return *code;
+  const auto least = words.empty() ? warning_level::probable : warning_level::certain;
+  if (auto code = check(f, o.pattern, least)) return *code;
   if (auto code = check_extract(f, o.pattern)) return *code;
   if (o.first == 0) return f.wrong("m", "must be at least 1");
   env::real_world world(make_stderr_logger(log_level::warn), 1);

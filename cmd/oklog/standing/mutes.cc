@@ -68,6 +68,7 @@ std::optional<int> check_control(const flags& f, alert_control& change) {
   if (!f.typed("only")) change.only.clear();
   if (f.typed("only") && change.only.empty())
     return f.wrong("only", "expected a value of the alert's -by field");
+  if (change.action == "mute") say_warnings("alert", {{"only", change.only}});
   if (change.action != "mute" && !(lasts && f.typed("for"))) {
     change.length.clear();
     return std::nullopt;

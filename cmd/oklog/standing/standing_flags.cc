@@ -2,9 +2,15 @@
 
 #include "features/standing/alert_controls.h"
 #include "features/standing/transfer_rule.h"
+#include "oklog/api/call.h"
 #include "oklog/api/saved_question.h"
 #include "oklog/api/search_api.h"
+#include "oklog/api/why_api.h"
 #include "oklog/base/json.h"
+#include "oklog/base/shell_word.h"
+#include "oklog/base/text.h"
+#include "oklog/env/task_group.h"
+#include "oklog/query/no_match.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -73,6 +79,31 @@ result<std::string> name_of_question(const standing_flags& s) {
   TRY_LET(query q, parse_query_for_name(typed));
   q.list = s.pattern.list;
   return api::format_question(standing::without_own_audit(std::move(q)));
+}
+
+env::awaitable<std::string> warning_from_lines(http::client by, std::string node,
+                                               std::string question) {
+  // Most alerts wait for lines that are rare, so a different value is not evidence of a mistake.
+  constexpr std::string_view conclusive =
+      "near elsewhere hidden durations numbers label_value as_text any_case keeps_case";
+  const auto asked = api::read_question(question);
+  if (!asked || !query_warnings(*asked).empty()) co_return "";
+  const auto get = [&](const std::string& target) {
+    auto asking = api::call(by, api::get_request(node + target + "&bucket=no&" + question));
+    return env::with_timeout(by.environment().loop, api::why_patience, "a hint", std::move(asking));
+  };
+  const std::string first_line = "/store/query?limit=1";
+  const std::string explanation = "/store/why?quick=1";
+  const auto found = co_await get(first_line);
+  if (!found || !found->empty()) co_return "";
+  const auto body = co_await get(explanation);
+  const no_match_answer why = body ? read_no_match(*body) : no_match_answer();
+  if (!why.matches || why.reasons.empty() ||
+      std::ranges::count(split(conclusive, ' '), why.reasons.back().code) == 0) {
+    co_return "";
+  }
+  co_return "warning: this query matches no line of the last hour; " + why.sentence() +
+      ". There are matches for -search " + shell_word(printable(why.search));
 }
 
 env::awaitable<result<api::named_edition>> write_rule(http::client by, std::string node,

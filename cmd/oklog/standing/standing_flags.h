@@ -38,6 +38,11 @@ std::optional<int> check_settings(const flags& f, const std::vector<std::string>
 // REQUIRES: check_settings() passed.
 output::settings read_settings(const std::vector<std::string>& set);
 
+// Returns a warning if a stored query matches no line of the last hour, but would match one without
+// a mistake such as a misspelled field. Returns "" otherwise, or if the node does not respond soon.
+env::awaitable<std::string> warning_from_lines(http::client by, std::string node,
+                                               std::string question);
+
 // Calls api::write_document() for an alert or output. Rejects search=, mutes, reminders and timed
 // pauses if the node is so old that it would ignore them (rule K30). An alert keeps its mutes
 // unless `text` has "mutes", but it loses its reminders unless `text` has "repeat".

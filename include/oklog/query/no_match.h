@@ -80,8 +80,4 @@ class no_match_inquiry {
   no_match_answer answer_;
 };
 
-// Returns warnings about conditions that are valid but probably mistaken, even if they match lines.
-// Examples are `status=500,502` in `where`, and a network that is compared as text.
-std::vector<std::string> condition_warnings(const parameters& asked);
-
 }  // namespace oklog

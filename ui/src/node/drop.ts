@@ -53,7 +53,7 @@ export async function askDropPlan(rule: DropDraft, stopped: AbortSignal): Promis
     ofLines: count(json, "of_lines") ?? 0,
     examples: texts(json, "examples"),
     objections: list(json, "objections") as Notice[],
-    notes: list(json, "notes") as Notice[],
+    notes: [...list(json, "warnings"), ...list(json, "notes")] as Notice[],
   };
 }
 

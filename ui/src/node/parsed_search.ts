@@ -3,6 +3,7 @@
 import type { Mark, Offer, ParsedSearch, Term } from "../search/terms.ts";
 import { getJson, type askOnce } from "./ask.ts";
 import { asText, list, part, text } from "./json.ts";
+import type { Notice } from "./said.ts";
 
 // Returns undefined if the node rejected the request or did not respond.
 export async function askParsed(
@@ -18,6 +19,7 @@ export async function askParsed(
     terms: list(json, "terms").map(readTerm),
     params: list(json, "params").map((pair) => [text(pair, "0"), text(pair, "1")]),
     marks: list(json, "marks").map((j) => readMark(j, exactCase)),
+    warnings: list(json, "warnings") as Notice[],
   };
 }
 

@@ -50,7 +50,7 @@ function localized(sentence: string): string {
 function translatedNotice({ text, code = "", values = {}, node }: Notice): string {
   const all = translations();
   if (!all) return node ? `${node}: ${text}` : text;
-  const template = [all.noticesZh, all.refusalsZh, all.reasonsZh].find((byCode) => Object.keys(byCode).includes(code))?.[code];
+  const template = [all.noticesZh, all.refusalsZh, all.reasonsZh, all.warningsZh].find((byCode) => Object.keys(byCode).includes(code))?.[code];
   const sentence = template ? filled(all.extended(template, code, values), values) : translated(text);
   return node ? `${node}：${sentence}` : sentence;
 }

@@ -34,6 +34,7 @@ export interface ParsedSearch {
   terms: readonly Term[];
   params: Params; // The equivalent request parameters, using only those that all versions support where possible.
   marks: readonly Mark[];
+  warnings?: readonly { text: string }[]; // Likely mistakes in the search.
 }
 
 export const nothingTyped: ParsedSearch = { terms: [], params: [], marks: [] };

@@ -9,6 +9,7 @@ import { readHistogram } from "../node/histogram.ts";
 import { readProgress } from "../node/progress.ts";
 import type { LogRecord } from "../node/record.ts";
 import type { DocumentVersion, Kind } from "../node/standing.ts";
+import { askWarnings } from "../node/warnings.ts";
 import { ask } from "../search/ask.ts";
 import type { Range } from "../search/range.ts";
 import type { Search } from "../search/search.ts";
@@ -75,3 +76,5 @@ export function useJudged(question: string, rule: Rule, by: string, shown: Range
   const last: Judging | undefined = useLoaded(load, [question, JSON.stringify(rule), by, shown.from, shown.to]);
   return last ?? { done: false };
 }
+
+export const useWarnings = (question: string) => useLoaded((stale) => askWarnings(question, stale), [question]);

@@ -2,6 +2,7 @@
 
 import { computed, signal, type ReadonlySignal } from "@preact/signals";
 import { missingAccess } from "../node/ask.ts";
+import { said } from "../node/said.ts";
 import { chipsOf, isWord, typedChip, withChips, type Chip } from "../search/chips.ts";
 import { asTerm, same, withCondition, type Condition } from "../search/condition.ts";
 import { asksForAll, emptySearch, fromAddress, toAddress, translated, type Search } from "../search/search.ts";
@@ -139,6 +140,8 @@ function open(s: Search, parsed: ParsedSearch, start: Start = {}): void {
   const mine = s.live ? new LiveResults(s, start) : new Results(s, start);
   marking.value = marksOf(s, parsed).map((mark) => matcherOf(mark, mine));
   shown.value = mine;
+  const text = parsed.warnings?.map(said).join("; ");
+  if (text) showNotice({ about: "warnings", level: "warning", text, causes: [text] });
   countOverTime(mine);
   void mine.run().then((o) => {
     if (shown.value !== mine) return;

@@ -512,6 +512,32 @@ export const reasonsZh: Record<string, string> = {
   any_case: "忽略大小写则有匹配的行",
 };
 
+// These warnings about queries are keyed by the codes in src/query/why/warnings.cc.
+export const warningsZh: Record<string, string> = {
+  final_break: "{text} 以换行符结尾，因此无法匹配行尾。在 YAML 中请用 >- 或 |- 代替 > 或 |",
+  inner_break: "{text} 含有换行符，因此只能匹配多行记录",
+  invisible: "{text} 含有不换行空格或不可见字符，日志中也必须有该字符才能匹配。如果是粘贴的，请重新输入",
+  typographic: "{text} 含有排版引号或破折号，与普通字符不匹配。如果是粘贴的，请重新输入",
+  logql: "{text} 被当作要搜索的文字。请用 -where 代替 LogQL 选择器，如 -where app=web",
+  condition: "{text} 被当作要搜索的文字。如需按字段或标签筛选，请用 -where {other}",
+  search_syntax: "{text} 被当作要搜索的文字。如需使用运算符、条件或通配符，请用 -search {other}",
+  regex: "{text} 被当作要搜索的文字。如需使用正则表达式，请加上 -regex",
+  quoted: "{text} 中的引号被当作要搜索的文字的一部分",
+  phrase: "{text} 被当作短语。如需按任意顺序匹配各词，请用 -search {other}",
+  foreign_syntax: "{text} 被当作要搜索的文字。是否想搜索 {other}？",
+  regex_word: "{text} 被当作要搜索的文字。请在备选词之间使用 OR，或把正则表达式写在两个斜杠之间",
+  regex_value: "{text} 被当作一个字面值。如需匹配正则表达式，请用 ~ 代替 =",
+  status_class: "{text} 被当作一个字面值。如需匹配范围，请用 status>=500 之类的比较",
+  time: "{text} 不会设置时间范围，而是被当作要搜索的文字",
+  no_such_level: "{text} 不是日志级别。级别有 trace、debug、info、warn、error 和 fatal",
+  no_such_topic: "{text} 永远不会匹配，因为主题名只能由字母、数字、_ 和 - 组成",
+  no_such_label: "{text} 永远不会匹配，因为标签不可能有这样的名称和值",
+  contradiction: "{text} 与 {other} 相矛盾，而日志必须同时满足两者",
+  nothing_to_invert: "没有 -q 时，-invert 会排除所有日志",
+  network_as_text: "{text} 按文字比较；如需匹配网段，请用 {other}",
+  where_syntax: "条件 {text} 中运算符之后的内容被当作一个字面值；列表、通配符和网段请写在搜索中",
+};
+
 // Adds the parts that a node puts around a notice's template: who reported it, and how many similar entries there are.
 export function extended(template: string, code: string, { reporter, agent, overflow, more, lines = "" }: Record<string, string>): string {
   const [found, atLeast, n] = /^(?:some|(at least )?([\d,]+)) lines?$/.exec(lines) ?? [];

@@ -9,7 +9,7 @@ import { readRefusal } from "../../src/node/documents.ts";
 import { readLoss } from "../../src/node/losses.ts";
 import { loadTranslations, said } from "../../src/node/said.ts";
 import { selfHealingCodes, urgentCodes } from "../../src/node/status.ts";
-import { noticesZh, reasonsZh, refusalsZh, saidZh } from "../../src/words/said_zh.ts";
+import { noticesZh, reasonsZh, refusalsZh, saidZh, warningsZh } from "../../src/words/said_zh.ts";
 import { words } from "../../src/words/words.ts";
 import "../../src/words/panels_zh.ts";
 import { zh } from "../../src/words/zh.ts";
@@ -77,4 +77,10 @@ test("codes: each reason for an empty result has a translation with the same pla
   const source = readFileSync(join(process.env.OKLOG_UI!, "../src/query/why/answer.cc"), "utf8");
   const english = [...source.matchAll(/^ {4}\{"(\w+)",\s+"(.+)"\},$/gm)].map(([, code, text]) => [code, names(text!)]);
   assert.deepEqual(Object.entries(reasonsZh).map(([code, text]) => [code, names(text)]), english);
+});
+
+test("codes: each warning about a query has a translation", () => {
+  const source = readFileSync(join(process.env.OKLOG_UI!, "../src/query/why/warnings.cc"), "utf8");
+  const codes = [...source.matchAll(/(?:^ {4}|push_back\()\{"(\w+)",/gm)].map(([, code]) => code);
+  assert.deepEqual(Object.keys(warningsZh).sort(), codes.sort());
 });

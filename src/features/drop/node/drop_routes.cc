@@ -16,6 +16,7 @@
 #include "oklog/http/url.h"
 #include "oklog/query/other_reading.h"
 #include "oklog/query/terminal.h"
+#include "oklog/query/warnings.h"
 
 namespace oklog::node {
 namespace {
@@ -164,7 +165,8 @@ env::awaitable<result<>> drop_handlers::plan(const http::request& r, http::respo
     CO_TRY_LET(planned.since, co_await write(r, name, what));
   }
   const unsigned status = saves && !planned.since ? 409 : 200;
-  co_return co_await out.send_json(status, to_json(planned), http::json_headers::utf8_no_store);
+  const std::string body = with_warnings(to_json(planned), api::with_own_parameters(r, {}));
+  co_return co_await out.send_json(status, body, http::json_headers::utf8_no_store);
 }
 
 env::awaitable<result<>> drop_handlers::change(const http::request& r, http::responder& out) const {

@@ -7,6 +7,7 @@
 #include "oklog/query/no_match.h"
 #include "oklog/query/query.h"
 #include "oklog/query/terminal.h"
+#include "oklog/query/warnings.h"
 
 namespace oklog::mcp {
 namespace {
@@ -101,6 +102,8 @@ env::awaitable<result<std::string>> run_tool(env::environment env, const tool& t
   if (answer.is_no_match() && call.given.has("search") && !call.given.has("new_since")) {
     co_await add_why_no_match(env, call, node, answer);
   }
+  const parameters search{{"search", call.given.text("search")}};
+  for (const query_warning& w : query_warnings(search)) answer.note("Warning: " + w.text);
   co_return answer.text(env.random.next());
 }
 

@@ -1,0 +1,10 @@
+// Requests the node's warnings about likely mistakes in a stored query.
+
+import { getJson } from "./ask.ts";
+import { list } from "./json.ts";
+import type { Notice } from "./said.ts";
+
+export async function askWarnings(question: string, stopped: AbortSignal): Promise<Notice[]> {
+  const { json } = await getJson(`../store/search?${question}`, { stopped });
+  return list(json, "warnings") as Notice[];
+}
