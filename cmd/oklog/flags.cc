@@ -572,6 +572,12 @@ std::optional<std::string> flags::value(const std::string& name) const {
   return last;
 }
 
+std::vector<std::string> flags::values(const std::string& name) const {
+  const std::optional<std::string> last = value(name);
+  if (!last || !find(name)->takes_value) return {};
+  return is_repeatable(name) ? app_.get_option("--" + name)->results() : std::vector{*last};
+}
+
 std::size_t flags::words_before(const std::string& name) const {
   const auto at = words_before_.find(name);
   return at == words_before_.end() ? 0 : at->second;

@@ -140,6 +140,8 @@ class flags {
   std::vector<std::string> typed_names() const;
   // Returns the last value that was given. Returns nullopt if none was, or if a switch is off.
   std::optional<std::string> value(const std::string& name) const;
+  // Returns all values of a repeatable flag, the last value of another, and none for a switch.
+  std::vector<std::string> values(const std::string& name) const;
   const std::vector<std::string>& words() const { return words_; }
   // How many bare arguments stood in front of the flag, where it was first given.
   std::size_t words_before(const std::string& name) const;

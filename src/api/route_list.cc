@@ -62,7 +62,7 @@ constexpr route_entry for_searches[] = {
      "search case q regex i invert and not topic where extract",
      "Parses a search, and returns its terms, the equivalent query parameters and any warnings."},
     {get, "/store/why", read, stores,
-     "from to search case q regex i invert and not list topic where extract quick",
+     "from to search case q regex i invert and not list topic where extract quick older",
      "Explains why a query found nothing, and suggests corrections."},
     {get, "/store/hours", read, stores, "from to",
      "Returns a digest for each hour of data, so that a program can reread only the hours that "

@@ -10,7 +10,7 @@ import unittest
 
 import oklog
 
-NOTHING_FOUND = rb"\Aoklog query: nothing was found from .+ to .+\. To search further back, use -from, such as -from 7d\n\Z"
+NOTHING_FOUND = rb"\Aoklog query: nothing was found from .+ to .+\. (No older line matches|To search further back).*\n\Z"
 SERVE = ("ingest", "store", "ingeststore")
 MODES = ("forward", "query", "stream", "testsvc", "segment") + SERVE
 GO_FLAGS = {

@@ -15,7 +15,7 @@ class Why(oklog.Case):
         n = self.node(*oklog.QUICK).start()
         n.forward(LINES, "-label", "team=cart")
         file = self.private_file("app.log", LINES.decode())
-        for flags, reason in ((("-where", "host=shop.example"), b"matches for -search text.host=shop.example\n"),
+        for flags, reason in ((("-where", "host=shop.example"), b" -search text.host=shop.example "),
                               (("-c", "cart"), b"cart is a value of the label team"),
                               (("-top", "status", "-search", "took>100"), b"are durations"),
                               (("-c", "-where", "stauts=502", "-files", file),

@@ -112,6 +112,11 @@ const std::vector<missed_question> missed_questions{
     {"search", "client in 10.0.0.0/8", "as_text", "client<<10.0.0.0/8"},
     {"search", "client!<<11.0.0.0/8", "as_text", "-client<<11.0.0.0/8"},
     {"search", "10.0.0.0/8", "network", ""},
+    {"where", "service=Chekout", "similar", "service=Checkout"},
+    {"where", "host=wbe1", "similar", "host=web1"},
+    {"where", "topic=prd", "similar", "topic=prod"},
+    {"search", "service:check", "contains", "service~Check"},
+    {"search", "(zebra=1 OR customer=anne)", "similar", "(zebra=1 OR customer=ann)"},
     // These queries contain no mistake, so they get no explanation.
     {"q", "zebra", "", ""},
     {"q", "'zebra' || x9", "", ""},
@@ -160,9 +165,10 @@ TEST_CASE(
     "scripts",
     "[query]") {
   CHECK(inquire({{"q", "4bf92f3577b34da6"}, {"quick", "1"}}).probes == 0);
-  CHECK(inquire({{"q", "gateway bank"}, {"quick", "1"}}).probes == 0);
-  CHECK(inquire({{"q", "zebra"}, {"quick", "1"}}).probes == 2);
-  CHECK(inquire({{"where", "customer=bob"}, {"quick", "1"}}).probes == 1);
+  CHECK(inquire({{"q", "gateway bank"}, {"quick", "1"}}).probes == 2);
+  CHECK(inquire({{"q", "zebra"}, {"quick", "1"}}).probes == 3);
+  CHECK(inquire({{"where", "status=503"}, {"quick", "1"}}).probes == 1);
+  CHECK(inquire({{"where", "customer=bob"}, {"quick", "1"}}).probes == 4);
   CHECK(inquire({{"search", "a=x b=x c=x d=x e=x f=x g=x h=x i=x"}}).probes == line_probes_max);
 }
 

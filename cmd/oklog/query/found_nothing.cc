@@ -11,6 +11,7 @@
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/progress.h"
 #include "cmd/oklog/query/file_grep.h"
+#include "cmd/oklog/query/suggested_command.h"
 #include "oklog/api/call.h"
 #include "oklog/api/why_api.h"
 #include "oklog/base/shell_word.h"
@@ -49,11 +50,17 @@ std::string misplaced(const query_options& o) {
   return "";
 }
 
+bool has_default_range(const query_options& o) {
+  return !o.from_given && o.from != since_ever && o.files.empty() && o.in_case.empty();
+}
+
 // Empty if a warning has already said what is wrong with it.
 parameters question_to_explain(const query_options& o) {
   parameters asked = o.pattern.as_typed();
-  if (!query_warnings(asked, warning_level::certain).empty()) return {};
+  if (o.quiet || !query_warnings(asked, warning_level::certain).empty()) return {};
   if (!stderr_is_terminal()) asked.emplace_back("quick", "1");
+  const bool has_start = o.files.empty() && o.from != since_ever;
+  if (has_default_range(o) || (has_start && stderr_is_terminal())) asked.emplace_back("older", "1");
   return asked;
 }
 
@@ -70,11 +77,15 @@ std::string unsaid_warning(const pattern_flags& p, bool about_patterns, bool exp
 
 void say_no_match(const char* verb, const query_options& o, const no_match_answer& why,
                   wall_time now) {
-  const bool default_range =
-      !o.from_given && o.from != since_ever && o.files.empty() && o.in_case.empty();
+  const bool default_range = has_default_range(o);
   if (!o.quiet && (default_range || stderr_is_terminal())) {
-    const char* const advice = ". To search further back, use -from, such as -from 7d";
-    (void)say(verb, found_nothing(o, now) + (default_range ? advice : ""), exit_failed);
+    std::string text = found_nothing(o, now);
+    if (why.none_older) {
+      text += ". No older line matches either, so an earlier -from would not help";
+    } else if (default_range && !why.matches) {
+      text += ". To search further back, use -from, such as -from 7d";
+    }
+    (void)say(verb, text, exit_failed);
   }
   const auto from = parse_from(o.from, now);
   const auto soon = parse_from("now", now + std::chrono::minutes(1));
@@ -86,15 +97,20 @@ void say_no_match(const char* verb, const query_options& o, const no_match_answe
   }
   // A script that uses -q has explicitly chosen to search for literal text.
   const bool unclear = !o.word_hinted && (stderr_is_terminal() || !o.words.empty());
-  const std::string literal = unsaid_warning(o.pattern, unclear, !why.reasons.empty());
+  const bool solved = why.matches && !why.reasons.empty() && why.reasons.front().code != "as_text";
+  const std::string literal = unsaid_warning(o.pattern, unclear && !solved, !why.reasons.empty());
   for (const std::string& guess : {literal, misplaced(o)}) {
     if (guess.empty() || o.quiet) continue;
     (void)say(verb, guess, exit_failed);
   }
   if (why.reasons.empty()) return;
   std::string text = why.sentence();
-  if (why.reasons.front().code == "any_case") text += " (-i)";
-  if (!why.search.empty()) {
+  // Older nodes report `any_case` without `matches`.
+  const bool matches = why.matches || why.reasons.front().code == "any_case";
+  const std::string command = matches && o.typed ? suggested_command(*o.typed, o, why) : "";
+  if (!command.empty()) {
+    text += ". Try: " + command;
+  } else if (!why.search.empty()) {
     text += why.matches ? ". There are matches for -search " : ". Perhaps you meant -search ";
     text += shell_word(printable(why.search));
   }

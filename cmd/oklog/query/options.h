@@ -39,6 +39,7 @@ struct table_flags {
 };
 
 struct query_options {
+  const flags* typed = nullptr;  // The command's arguments, which a hint repeats.
   std::string store = default_store;
   credentials who;
   std::string from = "1h";

@@ -151,6 +151,7 @@ int search_store(const flags& f, query_options o) {
 }
 
 int search_store(const flags& f, query_options o, const store_question& ask_store) {
+  o.typed = &f;
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   if (auto code = read_list(f, o.pattern, world.env().fs)) return *code;
   if (auto code = read_range(f, o, world.env().clock.now())) return *code;
@@ -191,6 +192,7 @@ int run_parsed_search(const flags& f, query_options& o) {
 }
 
 int search_files(const flags& f, query_options o) {
+  o.typed = &f;
   warn_of_unused_flags(f, "files");
   env::real_world world(make_stderr_logger(log_level::warn), file_threads);
   if (auto code = read_list(f, o.pattern, world.env().fs)) return *code;

@@ -185,15 +185,11 @@ int run_logs(const std::vector<std::string>& typed) {
   if (!conditions) return say("logs", conditions.error().what, exit_usage);
   o.pattern.where.insert(o.pattern.where.end(), conditions->begin(), conditions->end());
   const int code = run_parsed_search(f, o);
-  if (code != exit_failed || choice.units.empty()) return code;
-  if (choice.dmesg) {
-    return say("logs",
-               "a line must match both -k and --unit, but kernel messages have no unit. To see "
-               "both, use -search, as in -search 'source=kernel OR unit=nginx.service'",
-               code);
-  }
-  return say("logs", "--unit selects a systemd unit. To select a topic, use -topic",
-             code);  // Users may expect --unit to select a topic, as it once did.
+  if (code != exit_failed || choice.units.empty() || !choice.dmesg) return code;
+  return say("logs",
+             "a line must match both -k and --unit, but kernel messages have no unit. To see "
+             "both, use -search, as in -search 'source=kernel OR unit=nginx.service'",
+             code);
 }
 
 }  // namespace oklog::cmd

@@ -27,6 +27,9 @@ struct no_match_answer {
   std::string changed = {};              // The terms that are new in this suggestion.
   bool has_words = false;                // If true, the suggestion also replaces `q` and `and`.
   bool matches = false;                  // If true, a line is known to match the suggestion.
+  bool has_topics = false;               // If true, the suggestion also replaces `topic`.
+  std::string from = {};                 // An earlier start with which the query has matches.
+  bool none_older = false;               // If true, no older line matches either.
 
   std::string sentence() const;  // Returns all reasons as one text.
 };
@@ -66,6 +69,7 @@ class no_match_inquiry {
  public:
   // `asked` holds the parameters of a query that found nothing, with `search` as the user typed it.
   // With quick=1, speculative corrections are tested only against lines that were already fetched.
+  // With older=1, a longer time range is tried if no correction has matches.
   explicit no_match_inquiry(const parameters& asked);
   ~no_match_inquiry();
 

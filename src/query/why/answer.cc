@@ -18,7 +18,7 @@ struct reason_wording {
   std::string_view text;
 };
 // The web UI translates these messages by their codes (ui/src/words/said_zh.ts).
-constexpr std::array<reason_wording, 14> reason_wordings{{
+constexpr std::array<reason_wording, 21> reason_wordings{{
     {"no_field", "none of the searched lines has the field {name}"},
     {"no_field_seen", "none of the sampled lines has the field {name}"},
     {"near", "a field or label with a similar name exists: {name}"},
@@ -37,6 +37,13 @@ constexpr std::array<reason_wording, 14> reason_wordings{{
     {"network", "{text} was interpreted as plain text; to match a network, write {name}<<{text}"},
     {"keeps_case", "{text} is matched case-sensitively"},
     {"any_case", "a case-insensitive search would find matches"},
+    {"escaped", "{text} occurs in escaped form, as {value}"},
+    {"similar", "{name} has a similar value: {value}"},
+    {"contains", "{text} is only part of a value of {name}, but = and : compare the whole value"},
+    {"user_unit", "this name occurs in the label source, which is where user units are named"},
+    {"unit_name", "no lines were found in the topic {text}, but there is a systemd unit {value}"},
+    {"topic_name", "no lines were found for the systemd unit {text}, but there is a topic {value}"},
+    {"older", "older lines match this query"},
 }};
 
 }  // namespace
@@ -77,7 +84,10 @@ std::string to_json(const no_match_answer& answer) {
                                 {"search", answer.search},
                                 {"changed", answer.changed},
                                 {"has_words", answer.has_words},
-                                {"matches", answer.matches}});
+                                {"matches", answer.matches},
+                                {"has_topics", answer.has_topics},
+                                {"from", answer.from},
+                                {"none_older", answer.none_older}});
 }
 
 no_match_answer read_no_match(std::string_view text) {
@@ -86,7 +96,10 @@ no_match_answer read_no_match(std::string_view text) {
                          text_in(j, "search"),
                          text_in(j, "changed"),
                          flag_in(j, "has_words"),
-                         flag_in(j, "matches")};
+                         flag_in(j, "matches"),
+                         flag_in(j, "has_topics"),
+                         text_in(j, "from"),
+                         flag_in(j, "none_older")};
   for (const ordered_json& one : list_in(j, "reasons")) {
     answer.reasons.push_back({text_in(one, "code"), {}, printable(text_in(one, "text"))});
   }

@@ -25,8 +25,15 @@ void evidence::take(probe_result found) {
   wanted_.reset();
 }
 
+void evidence::include_all_topics() {
+  std::erase_if(scope_, [](const auto& p) { return p.first == "topic"; });
+}
+
 const probe_result& evidence::probe(parameters asked, std::size_t lines_max) {
-  asked.insert(asked.end(), scope_.begin(), scope_.end());
+  const parameters own = asked;
+  std::ranges::copy_if(scope_, std::back_inserter(asked), [&own](const auto& shared) {
+    return std::ranges::none_of(own, [&](const auto& p) { return p.first == shared.first; });
+  });
   for (const auto& [made, found] : made_) {
     if (made.asked == asked && made.lines_max == lines_max) return found;
   }
@@ -40,6 +47,13 @@ some_lines evidence::any_lines() {
 
 const probe_result& evidence::lines_with(const std::string& field) {
   return probe({{"search", term_of_condition({field, "", ""})}}, lines_for_values);
+}
+
+some_lines evidence::sample(const std::string& search, parameters beside) {
+  const std::string canonical = canonical_search(search);
+  if (canonical.empty()) return {};
+  beside.emplace_back("search", canonical);
+  return probe(std::move(beside), lines_for_values).lines;
 }
 
 bool evidence::has_seen(const std::string& search, parameters beside) {

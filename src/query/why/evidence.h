@@ -16,9 +16,15 @@ class evidence {
   const std::optional<line_probe>& wanted() const { return wanted_; }
   void take(probe_result found);
 
+  // Makes all later probes search every topic that the client may read.
+  void include_all_topics();
+
+  // A parameter in `asked` replaces the shared parameter of that name.
   const probe_result& probe(parameters asked, std::size_t lines_max);
   some_lines any_lines();
   const probe_result& lines_with(const std::string& field);
+  // Returns the newest lines that match the search, or none if it cannot be parsed.
+  some_lines sample(const std::string& search, parameters beside = {});
   const std::vector<std::string>& label_names() { return probe({}, 0).label_names; }
 
   // Returns true if a line from an earlier probe matches both the search and `beside`.
@@ -32,7 +38,7 @@ class evidence {
     bool seen = false;
   };
 
-  const parameters scope_;
+  parameters scope_;
   const probe_result nothing_{};
   std::vector<std::pair<line_probe, probe_result>> made_;
   std::map<parameters, verdict> verdicts_;
@@ -41,5 +47,8 @@ class evidence {
 
 // Returns "" if the search cannot be parsed.
 std::string canonical_search(const std::string& search);
+
+// Looks for a value that is escaped, similar or longer, and for a unit that the condition may mean.
+std::optional<repair> repair_by_values(const search_term& condition, evidence& known);
 
 }  // namespace oklog::no_match

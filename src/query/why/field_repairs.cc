@@ -18,7 +18,6 @@ namespace {
 
 constexpr std::size_t near_names_max = 3;
 constexpr std::size_t misspelt_bytes_min = 4;
-constexpr std::size_t misspelt_bytes_max = 64;
 
 std::string with_field_name(const search_term& condition, const std::string& name) {
   grammar::cursor in{condition.spelled};
@@ -49,12 +48,8 @@ nearness nearness_of(std::string_view typed, std::string_view name) {
   const std::string a = words_of_name(typed);
   const std::string b = words_of_name(name);
   if (a == b) return nearness::same_words;
+  if (is_misspelt(trim(a, "_"), trim(b, "_"))) return nearness::misspelt;
   const std::size_t shorter = std::min(typed.size(), name.size());
-  const std::size_t longer = std::max(typed.size(), name.size());
-  if (longer >= misspelt_bytes_min && longer <= misspelt_bytes_max &&
-      edit_distance(a, b) <= (shorter < 7 ? 1U : 2U)) {
-    return nearness::misspelt;
-  }
   const bool shares = shorter > 1 && (a.find(b) != a.npos || b.find(a) != b.npos);
   return shares ? nearness::shares_words : nearness::far;
 }
@@ -182,6 +177,12 @@ bool has_as_label(const probed_line& line, const std::string& name) {
 }
 
 }  // namespace
+
+bool is_misspelt(std::string_view a, std::string_view b) {
+  const std::size_t longer = std::max(a.size(), b.size());
+  return longer >= misspelt_bytes_min && longer <= misspelt_bytes_max &&
+         edit_distance(a, b) <= (std::min(a.size(), b.size()) < 7 ? 1U : 2U);
+}
 
 repairs repairs_of_field(const search_term& condition, some_lines lines) {
   repairs out;

@@ -95,9 +95,7 @@ void add_grammar_offers(const search_term& term, repairs& out) {
       out.push_back(
           {{reason("elsewhere", {{"name", split_condition(offer.text).name}})}, offer.text});
     }
-    if (offer.code == "any_case") {
-      out.push_back({{reason("keeps_case", typed)}, offer.text, likelihood::guess});
-    }
+    if (offer.code == "any_case") out.push_back({{reason("keeps_case", typed)}, offer.text});
   }
 }
 

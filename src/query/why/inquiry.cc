@@ -1,8 +1,12 @@
 // Converts a query into a single search and finds a correction for each term that matches nothing.
-// It then suggests the fewest corrections that produce matches.
+// It then suggests the fewest corrections that produce matches, or else a longer time range.
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <set>
 
+#include "oklog/base/ascii.h"
+#include "oklog/base/percent.h"
 #include "oklog/base/text.h"
 #include "query/search/syntax.h"
 #include "query/why/evidence.h"
@@ -12,12 +16,21 @@ namespace no_match {
 namespace {
 
 constexpr std::size_t examined_terms_max = 8;
+constexpr const char* earliest_start = "1970-01-01T00:00:00Z";
 
 parameters only_named(parameters all, std::initializer_list<std::string_view> names) {
   std::erase_if(all, [&](const auto& p) {
     return p.second.empty() || std::ranges::find(names, p.first) == names.end();
   });
   return all;
+}
+
+// Returns the text that a regex stands for, or "" if it has an operator other than a single dot.
+std::string literal_of_regex(std::string regex) {
+  static const re2::RE2 literal(R"((?:[^\\^$*+?()\[\]{}|]|\\[[:punct:]])*)");
+  if (!re2::RE2::FullMatch(regex, literal)) return "";
+  re2::RE2::GlobalReplace(&regex, R"(\\(.))", R"(\1)");
+  return regex;
 }
 
 }  // namespace
@@ -27,22 +40,31 @@ struct whole_question {
   explicit whole_question(const parameters& asked)
       : beside(only_named(asked, {"q", "and", "not", "regex", "invert", "list"})) {
     const auto q = parse_query(only_named(asked, {"q", "regex", "invert"}), wall_time());
-    has_words = q && !q->regex && !q->invert && q->patterns.size() <= 1;
+    has_words = q && !q->invert && q->patterns.size() <= 1;
+    // `oklog grep` sends every pattern as a regex, although most patterns are plain text.
+    const auto text_of = [&q](const std::string& p) { return q->regex ? literal_of_regex(p) : p; };
+    for (const auto& [name, value] : only_named(asked, {"q", "and", "not"})) {
+      has_words = has_words && !text_of(value).empty() && !(q->regex && name == "not");
+    }
+    as_typed = only_named(asked, {"q", "and", "not", "regex", "invert", "list", "where", "topic"});
     if (has_words) beside = only_named(asked, {"not", "list"});
     for (const auto& [name, value] : only_named(asked, {"search", "where", "q", "and"})) {
       if (name == "search") {
         searches.push_back(value);
+        const auto parsed = parse_search_leniently(value);
+        if (parsed && !parsed->children.empty()) as_typed.emplace_back(name, search_text(*parsed));
       } else if (name == "where") {
         searches.push_back(term_of_condition(split_condition(value)));
       } else if (has_words) {
-        searches.push_back(grammar::in_search_quotes(value));
-        literals.insert(value);
+        searches.push_back(grammar::in_search_quotes(text_of(value)));
+        literals.insert(text_of(value));
       }
     }
   }
 
   std::vector<std::string> searches;  // All of these must hold.
   std::set<std::string> literals;
+  parameters as_typed;  // These select the same lines as the query, apart from `case`.
   parameters beside;
   bool has_words = false;
 };
@@ -88,6 +110,14 @@ bool resembles_search(const std::string& pattern) {
          pattern.find(" AND ") != pattern.npos;
 }
 
+// Scripts often look for a number or a lower-case ID, and need not wait for a second search.
+bool may_differ_in_case(const parameters& asked, bool quick) {
+  if (!only_named(asked, {"i"}).empty()) return false;
+  return std::ranges::any_of(only_named(asked, {"q", "and", "case"}), [quick](const auto& p) {
+    return !(quick && resembles_id(p.second) && fold_ascii(p.second) == p.second);
+  });
+}
+
 using repairs_by_term = std::map<std::string, repair>;  // Keyed by the term's text.
 
 no_match_answer repaired(reread_search search, const repairs_by_term& chosen) {
@@ -118,17 +148,48 @@ class examiner {
   explicit examiner(const parameters& asked)
       : question_(asked),
         quick_(only_named(asked, {"quick"}) == parameters{{"quick", "1"}}),
-        has_case_(!only_named(asked, {"q", "and", "case"}).empty() &&
-                  only_named(asked, {"i"}).empty()),
+        has_case_(may_differ_in_case(asked, quick_)),
+        tries_older_(only_named(asked, {"older"}) == parameters{{"older", "1"}}),
+        topics_(only_named(asked, {"topic"})),
         known_(only_named(asked, {"from", "to", "topic", "extract", "i", "audit"})) {}
 
   evidence& known() { return known_; }
 
   // The result is final only if this call requests no further probe (see evidence::wanted()).
   no_match_answer explain() {
+    examine_topics();
+    no_match_answer answer = corrected();
+    if (answer.matches || !tries_older_) return answer;
+    const probe_result& ever = matches_since(earliest_start);
+    answer.none_older = ever.lines.empty() && ever.searched_all;
+    if (ever.lines.empty()) return answer;
+    const char* const from = matches_since("7d").lines.empty() ? earliest_start : "7d";
+    return {.reasons = {reason("older")}, .matches = true, .from = from};
+  }
+
+ private:
+  // If the topics have no lines in the range, they become a condition that can be corrected.
+  void examine_topics() {
+    if (topics_.empty() || has_topics_) return;
+    if (!known_.probe({}, 1).lines.empty() || known_.wanted()) return;
+    std::string list;
+    for (const auto& topic : topics_) list.append(",").append(grammar::spell(topic.second));
+    question_.searches.push_back("topic=" + list.substr(1));
+    known_.include_all_topics();
+    has_topics_ = true;
+  }
+
+  const probe_result& matches_since(const char* from) {
+    parameters asked = question_.as_typed;
+    asked.emplace_back("from", from);
+    return known_.probe(std::move(asked), 1);
+  }
+
+  no_match_answer corrected() {
     const reread_search careful = reread(question_, likelihood::certain);
     if (careful.terms.children.empty() && !question_.searches.empty()) return {};
-    if (careful.habits.empty() && finds_in_any_case(careful.terms)) return {{reason("any_case")}};
+    if (finds_in_any_case()) return {.reasons = {reason("any_case")}, .matches = true};
+    if (no_match_answer answer = with_escapes(careful); answer.matches) return answer;
     const reread_search bold = reread(question_, likelihood::probable);
     if (no_match_answer answer = tried(careful, {}); answer.matches) return answer;
     if (bold.habits.size() > careful.habits.size()) {
@@ -138,17 +199,41 @@ class examiner {
     return with_fewest_repairs(careful);
   }
 
- private:
-  bool finds_in_any_case(const search_term& search) {
-    if (quick_ || !has_case_) return false;
-    parameters folded = question_.beside;
+  bool finds_in_any_case() {
+    parameters folded = question_.as_typed;
     folded.emplace_back("i", "fold");
-    return known_.finds(search.children.empty() ? "*" : search_text(search), std::move(folded));
+    return has_case_ && !known_.probe(std::move(folded), 1).lines.empty();
+  }
+
+  // A search decodes JSON escapes by itself. Other escapes must be typed as they are in the line.
+  no_match_answer with_escapes(reread_search search) {
+    std::vector<search_term*> terms;
+    collect_examined(search.terms, terms);
+    std::erase_if(terms, [](const search_term* t) {
+      return t->kind != term_kind::text || percent_encode(t->values.front()) == t->values.front();
+    });
+    repairs_by_term any;
+    for (const search_term* const term : terms) {
+      any[term->spelled].text = "/" + regex_of_any_spelling(term->values.front()).append("/");
+    }
+    const some_lines lines = known_.sample(repaired(search, any).search, question_.beside);
+    if (lines.empty()) return {};
+    const bool decoded = known_.has_seen(search_text(search.terms), question_.beside);
+    repairs_by_term chosen;
+    for (const search_term* const term : terms) {
+      const std::string& word = term->values.front();
+      const std::string found = first_match(regex_of_any_spelling(word), lines.front().text);
+      if (!grammar::contains_any(found, "\\%+") || fold_ascii(found) == fold_ascii(word)) continue;
+      chosen[term->spelled] = {{reason("escaped", {{"text", word}, {"value", found}})},
+                               decoded ? term->spelled : grammar::spell(found)};
+    }
+    return tried(search, chosen);
   }
 
   no_match_answer tried(const reread_search& search, const repairs_by_term& chosen) {
     no_match_answer answer = repaired(search, chosen);
     answer.has_words = question_.has_words;
+    answer.has_topics = has_topics_;
     answer.matches = known_.finds(answer.search, question_.beside);
     return answer;
   }
@@ -159,6 +244,10 @@ class examiner {
     repairs_by_term all;
     for (const search_term* const term : terms) {
       if (auto one = repair_of(*term, terms.size() == 1)) all[term->spelled] = std::move(*one);
+    }
+    // One correction is enough if the other terms are alternatives to the corrected term.
+    for (const auto& one : all) {
+      if (no_match_answer answer = tried(search, {one}); answer.matches) return answer;
     }
     repairs_by_term certain = all;
     std::erase_if(certain, [](const auto& one) { return one.second.is != likelihood::certain; });
@@ -179,6 +268,10 @@ class examiner {
     const bool on_field = !term.name.empty();
     std::optional<repair> best =
         best_of(on_field ? ideas_for_condition(term) : ideas_for_text(term));
+    const bool solved = best && best->is != likelihood::guess && known_.has_seen(best->text);
+    if (on_field && !solved && term.name != pattern_field && !known_.has_seen(term.spelled)) {
+      if (auto other = repair_by_values(term, known_)) best = std::move(other);
+    }
     // Suggest nothing if lines outside the sample match this term, because it is not the problem.
     const bool known_to_fail = alone && question_.beside.empty();
     if (best && on_field && !known_to_fail && known_.finds(term.spelled)) best.reset();
@@ -248,9 +341,12 @@ class examiner {
     return known_.probe({{"search", any}, {"i", quick_ ? "0" : "1"}}, 1).lines;
   }
 
-  const whole_question question_;
+  whole_question question_;
   const bool quick_;
   const bool has_case_;  // True if some word is matched case-sensitively.
+  const bool tries_older_;
+  const parameters topics_;
+  bool has_topics_ = false;  // True if the topics have become a condition.
   evidence known_;
   std::map<std::string, std::optional<repair>> settled_;
 };

@@ -41,6 +41,15 @@ std::string term_of_condition(const condition_text& condition);
 // Returns the values of a condition, separated by commas.
 std::string value_list(const search_term& condition);
 
+// Returns a regex that matches the text in any case, with or without escapes or percent-encoding.
+std::string regex_of_any_spelling(const std::string& text);
+// Returns the first part of the text that matches the regex, or "" if none does.
+std::string first_match(const std::string& regex, const std::string& text);
+
+inline constexpr std::size_t misspelt_bytes_max = 64;
+// Returns true if the texts differ by at most one typo, or by two if both are long.
+bool is_misspelt(std::string_view a, std::string_view b);
+
 // The following functions look at the contents of sample lines (field_repairs.cc).
 
 // Use this if `lines` have the field, but none of them meets the condition.

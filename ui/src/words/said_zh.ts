@@ -510,6 +510,13 @@ export const reasonsZh: Record<string, string> = {
   network: "{text} 被当作文字；网段应为 {name}<<{text}",
   keeps_case: "{text} 区分大小写",
   any_case: "忽略大小写则有匹配的行",
+  escaped: "{text} 以转义形式出现：{value}",
+  similar: "{name} 有相近的值：{value}",
+  contains: "{text} 只是 {name} 的值的一部分，而 = 和 : 比较整个值",
+  user_unit: "此名称在标签 source 中，用户单元的名称记录在该标签里",
+  unit_name: "主题 {text} 中没有找到日志，但有 systemd 单元 {value}",
+  topic_name: "没有找到 systemd 单元 {text} 的日志，但有主题 {value}",
+  older: "更早的日志中有匹配的行",
 };
 
 // These warnings about queries are keyed by the codes in src/query/why/warnings.cc.
