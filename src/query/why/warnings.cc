@@ -21,8 +21,6 @@
 namespace oklog {
 namespace {
 
-using enum warning_level;
-
 // The web UI translates these messages by their codes (ui/src/words/said_zh.ts).
 constexpr std::array<std::pair<std::string_view, std::string_view>, 20> warning_wordings{{
     {"final_break",
@@ -85,38 +83,44 @@ struct text_check {
 // Only the first check that matches a text is reported.
 std::span<const text_check> text_checks() {
   static const std::array<text_check, 17> all{{
-      {any_text, certain, "final_break", {R"(.[\r\n]$)"}},
-      {any_text, probable, "inner_break", {R"(.[\r\n])"}},
+      {any_text, warning_level::certain, "final_break", {R"(.[\r\n]$)"}},
+      {any_text, warning_level::probable, "inner_break", {R"(.[\r\n])"}},
       {any_text,
-       probable,
+       warning_level::probable,
        "invisible",
        {R"([\x{a0}\x{ad}\x{2007}\x{200b}\x{202f}\x{2060}\x{feff}])"}},
-      {any_text, probable, "typographic", {R"(^[„‘]|^[[:ascii:]]*[“”]|\w’[st]\b|^[–—−]\pL)"}},
-      {literal_text, probable, "logql", {R"(^\{\w+[=!]~?")"}},
-      {literal_text, probable, "condition", {R"(^\pL[\w.]*(!=|[<>]=?)\d[\w.]*$)"}},
+      {any_text,
+       warning_level::probable,
+       "typographic",
+       {R"(^[„‘]|^[[:ascii:]]*[“”]|\w’[st]\b|^[–—−]\pL)"}},
+      {literal_text, warning_level::probable, "logql", {R"(^\{\w+[=!]~?")"}},
+      {literal_text, warning_level::probable, "condition", {R"(^\pL[\w.]*(!=|[<>]=?)\d[\w.]*$)"}},
       {literal_text,
-       probable,
+       warning_level::probable,
        "search_syntax",
        {R"(\S (OR|AND|\|\|) \S|^NOT \p{Ll}|^\*\pL|^\w+\*\w*$)"}},
       {literal_text,
-       probable,
+       warning_level::probable,
        "regex",
        {R"(^[^|:]*\w(\|\w[^|]*)+$|\.[*+]|\\[dsw][+*{]|\\\.\w|^\^\w|\(\?i\)|\[0-9)"}},
-      {literal_text, probable, "quoted", {R"(^["']\w+( \w+)+["']$)"}},
-      {literal_text, hint, "condition", {R"(^\pL[\w.]*(!?[=~]|[<>]=?)[^\s=~]\S*$)"}},
-      {literal_text, hint, "regex", {R"([|\\]|^\^|\$$)"}},
-      {literal_text, hint, "quoted", {R"(^".+"$)"}},
+      {literal_text, warning_level::probable, "quoted", {R"(^["']\w+( \w+)+["']$)"}},
+      {literal_text, warning_level::hint, "condition", {R"(^\pL[\w.]*(!?[=~]|[<>]=?)[^\s=~]\S*$)"}},
+      {literal_text, warning_level::hint, "regex", {R"([|\\]|^\^|\$$)"}},
+      {literal_text, warning_level::hint, "quoted", {R"(^".+"$)"}},
       {literal_text,
-       hint,
+       warning_level::hint,
        "search_syntax",
        {R"((?i)(^| )(\pL[\w.]*(:[^/: ]|[=<>~]+[^= ])|(and|or|not|&&) \S)|\*)"}},
-      {literal_text, hint, "phrase", {R"(\S \S)"}},
-      {search_word, probable, "regex_word", {R"(\w\|\w|(^|\pL)\.[*+]\pL|\\[dsw][+*{]|^\^\w)"}},
+      {literal_text, warning_level::hint, "phrase", {R"(\S \S)"}},
+      {search_word,
+       warning_level::probable,
+       "regex_word",
+       {R"(\w\|\w|(^|\pL)\.[*+]\pL|\\[dsw][+*{]|^\^\w)"}},
       {field_value,
-       probable,
+       warning_level::probable,
        "regex_value",
        {R"(^\(?\w+(\|\w+)+\)?$|^\.[*+]|\\[dsw][+*{]|^\^.|^\d\.\.$)"}},
-      {field_value, probable, "status_class", {R"(^[1-5](xx|XX)$)"}},
+      {field_value, warning_level::probable, "status_class", {R"(^[1-5](xx|XX)$)"}},
   }};
   return all;
 }
@@ -246,7 +250,7 @@ class query_checker {
     }
     parameter_ = "q";
     check_search(words);
-    const auto is_hint = [](const query_warning& w) { return w.level == hint; };
+    const auto is_hint = [](const query_warning& w) { return w.level == warning_level::hint; };
     if (q && std::ranges::all_of(found, is_hint)) check_contradictions(*q);
   }
 
@@ -254,7 +258,7 @@ class query_checker {
 
  private:
   void add(std::string_view code, const std::string& argument, const std::string& other = "",
-           warning_level level = probable) {
+           warning_level level = warning_level::probable) {
     query_warning w{std::string(code),          level, parameter_, "\"" + excerpt(argument) + "\"",
                     shell_word(excerpt(other)), ""};
     const auto is_it = [code](const auto& wording) { return wording.first == code; };
@@ -292,7 +296,7 @@ class query_checker {
     const condition_text c = split_condition(text);
     const std::string about = grammar::contains_any(text, "\r\n") ? "" : about_where(text);
     if (!about.empty()) {
-      found.push_back({"where_syntax", certain, parameter_, excerpt(text), "",
+      found.push_back({"where_syntax", warning_level::certain, parameter_, excerpt(text), "",
                        flag_with_value("-where", text) + about});
     } else if (c.op == "=") {
       check_value(c.name, c.value);
@@ -320,7 +324,7 @@ class query_checker {
     if (equals && names_networks(list)) {
       const std::string meant = no_match::term_of_condition({term.name, "<<", list, term.negated});
       const std::string text = excerpt(term_text(term));
-      found.push_back({"network_as_text", certain, parameter_, text, excerpt(meant),
+      found.push_back({"network_as_text", warning_level::certain, parameter_, text, excerpt(meant),
                        text + " is compared as text; to match a network, use " +
                            flag_with_value("-search", meant)});
       return;
