@@ -26,13 +26,14 @@ struct store_candidate {
 };
 using store_candidates = std::vector<store_candidate>;
 
-// A 4xx status counts as ready, because a proxy may require the token, which is not sent here.
+// Most 4xx statuses count as ready, because a proxy may require the token, which is not sent here.
+// Status 400 comes from the wrong kind of port, such as one for log lines.
 env::awaitable<result<>> request_readiness(env::environment e, store_candidate& node) {
   http::client client(e);
   http::client_request request = api::get_request(node.url + "/-/ready");
   request.anonymous = true;
   CO_TRY_LET(auto response, co_await client.send(std::move(request)));
-  if (response.status() < 500) co_return result<>{};
+  if (response.status() < 500 && response.status() != 400) co_return result<>{};
   const api::refusal why = co_await api::read_refusal(e, response);
   const bool by_node = why.status == 503 && why.from == api::refusal::origin::node;
   co_return fail(by_node ? errc::busy : errc::unavailable, api::error_of(why, {}).what);

@@ -48,7 +48,7 @@ class SeveralStores(oklog.Case):
         node = self.node().start()
         node.forward(b"tea is ready\n")
         oklog.until(lambda: node.get("/-/ready")[0] == 200 and node.lines("tea"), "the line")
-        skipped = [self.down(), self.hanging(), self.mock(503)[0], self.mock(502, "text/html")[0]]
+        skipped = [self.down(), self.hanging(), self.mock(503)[0], self.mock(502, "text/html")[0], node.fast]
         done = oklog.run("query", "tea", env={"OKLOG_STORE": ", ".join([*skipped, node.api])})
         self.assertEqual((done.returncode, done.stdout), (0, b"tea is ready\n"), done.stderr)
         for address in skipped:
