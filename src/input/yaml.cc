@@ -119,7 +119,7 @@ class yaml_builder final : YAML::EventHandler, std::streambuf {
                 const std::string& value) override {
     yaml_node node = begin(mark, kind::scalar, tag, value);
     node.plain = tag != "!";
-    note(check_yaml_scalar(text_, at_, value, !open_.empty() && open_.back().flow));
+    note(check_yaml_scalar(text_, at_, open_key(), value, !open_.empty() && open_.back().flow));
     add(std::move(node), anchor);
   }
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
@@ -229,15 +229,19 @@ class yaml_builder final : YAML::EventHandler, std::streambuf {
     }
   }
 
-  // Records a mistake, together with the key whose value is being read.
+  // Returns the key whose value is being read, or "".
+  std::string_view open_key() const {
+    const auto map = std::find_if(open_.rbegin(), open_.rend(),
+                                  [](const collection& c) { return c.node.is_map(); });
+    if (map == open_.rend() || !map->awaits_value) return {};
+    return map->node.entries.back().key.text;
+  }
+
+  // Records a mistake, together with its key.
   void note(std::optional<yaml_finding> found) {
     if (!found || mistakes.size() == yaml_mistakes_max) return;
     const bool is_quote = found->why == yaml_open_quote;
-    const auto map = std::find_if(open_.rbegin(), open_.rend(),
-                                  [](const collection& c) { return c.node.is_map(); });
-    if (map != open_.rend() && map->awaits_value && !map->node.entries.back().key.text.empty()) {
-      found->why = excerpt(map->node.entries.back().key.text, 60) + ": " + found->why;
-    }
+    if (!open_key().empty()) found->why = excerpt(open_key(), 60) + ": " + found->why;
     if (is_quote && !open_quote) open_quote = found;
     mistakes.push_back(std::move(*found));
   }

@@ -133,10 +133,18 @@ std::optional<yaml_finding> check_plain(std::string_view file, std::size_t at,
                       "or add a space after the # if it is a comment"};
 }
 
+// Returns true for paths, names and regular expressions that a line break would keep from matching.
+bool takes_one_line(std::string_view key) {
+  constexpr std::string_view endings[] = {"path",  "paths",  "file", "exclude",
+                                          "topic", "topics", "mask", "multiline"};
+  return std::ranges::any_of(endings, [key](std::string_view end) { return key.ends_with(end); });
+}
+
 }  // namespace
 
 std::optional<yaml_finding> check_yaml_scalar(std::string_view file, std::size_t at,
-                                              std::string_view value, bool in_flow) {
+                                              std::string_view key, std::string_view value,
+                                              bool in_flow) {
   while (is_one_of(file, at, "&!#")) {  // Skip the anchor, the tag and any comments after them.
     if (file[at] == '!' && is_one_of(file, at + 1, " \t\r\n")) return check_yaml_tag(at, "! ");
     at = file.find_first_of(file[at] == '#' ? "\n" : " \t\r\n,[]{}", at);
@@ -146,7 +154,11 @@ std::optional<yaml_finding> check_yaml_scalar(std::string_view file, std::size_t
   if (!is_one_of(file, at, "|>")) return check_plain(file, at, value, in_flow);
   // A value such as >5 is the header of an empty block of text.
   if (value.empty()) return yaml_finding{at, quoting_advice(file[at])};
-  return std::nullopt;
+  if (value.find('\n') == value.npos || !takes_one_line(key)) return std::nullopt;
+  return yaml_finding{at,
+                      "a value that is written with | or > keeps its line breaks, including the "
+                      "last one. Write it on one line in single quotes, and use a list for "
+                      "several values"};
 }
 
 std::optional<yaml_finding> check_yaml_tag(std::size_t at, std::string_view tag) {
@@ -202,8 +214,14 @@ yaml_finding explain_yaml_error(std::string_view file, std::size_t at, const std
   }
   if (is_one_of(file, at, "*@%`")) return {at, said + "; " + quoting_advice(file[at])};
   const std::size_t colon = line.find(": ");
-  if (colon == line.npos || !is_one_of(line, colon + 2, "*&!|>[{")) return {at, said};
-  return {at, said + "; if it is meant as text, " + quoting_advice(line[colon + 2])};
+  if (colon != line.npos && is_one_of(line, colon + 2, "*&!|>[{")) {
+    return {at, said + "; if it is meant as text, " + quoting_advice(line[colon + 2])};
+  }
+  if (colon != line.npos && why == YAML::ErrorMsg::MAP_VALUE && start + colon < at) {
+    return {at, said + "; a value that contains a colon and a space must be in quotes"};
+  }
+  if (why != YAML::ErrorMsg::MAP_VALUE && why != YAML::ErrorMsg::END_OF_MAP) return {at, said};
+  return {at, said + "; check the indentation, colons and quotes on this line and the one before"};
 }
 
 }  // namespace oklog::input

@@ -18,8 +18,10 @@ inline constexpr std::string_view yaml_open_quote =
 
 // Checks the scalar that begins at `at`, which is the offset of its anchor or tag if it has one.
 // `value` is the text that yaml-cpp has read, and `in_flow` is true inside brackets or braces.
+// `key` is the key that the scalar or its list belongs to, if any.
 std::optional<yaml_finding> check_yaml_scalar(std::string_view file, std::size_t at,
-                                              std::string_view value, bool in_flow);
+                                              std::string_view key, std::string_view value,
+                                              bool in_flow);
 std::optional<yaml_finding> check_yaml_tag(std::size_t at, std::string_view tag);
 std::optional<yaml_finding> check_yaml_characters(std::string_view file);
 

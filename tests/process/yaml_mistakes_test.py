@@ -41,6 +41,11 @@ class Running(config_change_test.ConfigCase):
             for text, expected in (("mask: 'a\nspool.size: 2MiB\n", b"line 1: mask: the quote"),
                                    ("spool.size: 2MiB\n---\nspool: {size: 3MiB}\n", b"line 3: spool.size accepts only one"),
                                    ("inputs:\n- path: /a\n  topic: a\n  topic: b\n", b"line 4: topic: this key appears"),
+                                   ("mask: |\n  password=(\\S+)\n", b"line 1: mask: a value that is written with |"),
+                                   ("inputs:\n- path: |-\n    /a\n    /b\n", b"line 2: path: a value that is written with |"),
+                                   ("mask: |-\n  password=(\\S+)\n", b""),
+                                   ("mask: error: x\n", b"a value that contains a colon and a space must be in quotes"),
+                                   ("inputs:\n  - path: /a\n topic: b\n", b"check the indentation"),
                                    ("mask:\n\n\nspool.size: 2MiB\n", b"line 1: mask: the value is missing"),
                                    ("mask: a\nmask: b\ninputs: [{path: /a, path: /b}]\ninputs: [{path: /c}]\n", b"")):
                 done = oklog.run(command, "-config", self.write("check.yaml", text), "-config.check")
