@@ -70,4 +70,23 @@ TEST_CASE(
   }
 }
 
+TEST_CASE("E19: an erasure from version 0.5.0 stops only if it uses the level or the client",
+          "[erasure]") {
+  const parameters::value_type mark{"format", "reading-4.2"};
+  const parameters unaffected{{"where", "user=7"}, {"search", "status>=500 OR label.level=x"}};
+  for (const auto& condition : unaffected) {
+    INFO(condition.second);
+    CHECK(is_still_asked({condition, mark}));
+    CHECK(with_reading_mark({condition}).back() == mark);
+  }
+  const parameters affected{{"where", "level>=error"},
+                            {"where", "message.client=1.1.1.1"},
+                            {"search", "x OR client=1.1.1.1"},
+                            {"search", "level:error"}};
+  for (const auto& condition : affected) {
+    INFO(condition.second);
+    CHECK_FALSE(is_still_asked({condition, mark}));
+  }
+}
+
 }  // namespace oklog

@@ -106,4 +106,17 @@ TEST_CASE(
   CHECK(take_all(to).at(0).id.ms() == test_now_ms);
 }
 
+TEST_CASE("gelf: a library's level is appended if the message would otherwise override it") {
+  const auto text_of = [](const std::string& message, const std::string& more = "") {
+    return one_gelf(R"({"level":3,"short_message":")" + message + "\"" + more + "}").text;
+  };
+  CHECK(text_of("Note: failed") == "Note: failed sent_level=error");
+  CHECK(text_of(R"(reply: {\"level\":\"info\"})") == R"(reply: sent_level=error {"level":"info"})");
+  for (const char* const unchanged : {"Error: failed", "12:00:00 INFO paid", "level=info msg=a"}) {
+    CHECK(text_of(unchanged) == unchanged);
+  }
+  // Docker gives this level to all of standard error.
+  CHECK(text_of("Note: started", R"(,"_container_id":"9f86")") == "Note: started");
+}
+
 }  // namespace oklog::intake

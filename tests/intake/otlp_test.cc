@@ -285,4 +285,16 @@ TEST_CASE("otlp: responses can be encoded as protobuf or as JSON") {
   CHECK(otlp_refusal(otlp_format::protobuf, 400, "no") == "\x08\x03\x12\x02no");
 }
 
+TEST_CASE("otlp: the severity is kept if the message quotes a JSON object with the same level") {
+  const auto error = [](const std::string& body) {
+    return line_of([&](pbf_writer& r) {
+      r.add_uint32(2, 17);
+      inside(r, 5, text_any(body));
+    });
+  };
+  CHECK(error(R"(it said {"level":"error"})") == R"(it said sent_level=error {"level":"error"})");
+  CHECK(error(R"(it said {"level":"info"})") == R"(it said level=error {"level":"info"})");
+  CHECK(error(R"({"level":"error"})") == R"({"level":"error"})");
+}
+
 }  // namespace oklog::intake

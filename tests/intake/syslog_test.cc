@@ -168,4 +168,17 @@ TEST_CASE("syslog: program names that differ only by a number do not create sepa
   CHECK(all[10'009].text == "x host=web1 app=job10009 level=info");
 }
 
+TEST_CASE("syslog: a library's severity overrides the message, but that of a stream does not") {
+  const std::string head = "Dec 21 03:06:40 web1 shop: ";
+  CHECK(read_one("<11>Note: failed").text == "Note: failed sent_level=error");
+  CHECK(read_one("<14>Error: none found").text == "Error: none found sent_level=info");
+  CHECK(read_one("<11>" + head + "Note: failed").text == "Note: failed sent_level=error");
+  CHECK(read_one("<14>" + head + R"(saved this {"level":"error"})").text ==
+        R"(saved this sent_level=info {"level":"error"})");
+  CHECK(read_one("<11>" + head + "INFO started").text == "INFO started");
+  CHECK(read_one("<27>" + head + "warning: old").text == "warning: old");
+  CHECK(read_one("<30>" + head + "error: gone").text == "error: gone");
+  CHECK(read_one("<13>" + head + "ERROR: gone").text == "ERROR: gone");
+}
+
 }  // namespace oklog::intake

@@ -48,20 +48,20 @@ def check(case, node):
         case.assertEqual(answer(topic, "-top", name).split(), [usual, str(LINES - LINES // 10), rare, str(LINES // 10)])
 
 
-def main(name):
+def main(name, folder=READING, send_lines=send):
     with tempfile.TemporaryDirectory() as scratch:
         made = pathlib.Path(scratch)
         node = released.Node(scratch, flags=(*oklog.QUICK, *released.KEEP)).start()
         try:
             oklog.until(lambda: json.loads(node.get("/-/keep")[2])["in_force"], "new formats", patience=900)
-            send(made, node)
+            send_lines(made, node)
             oklog.until(node.queue_is_empty, "the store to take everything")
             assert node.metric("oklog_store_columnar_text_bytes_total") > 0
             assert node.stop() == 0
         finally:
             node.kill()
         for part in ("ingest", "store"):
-            shutil.copytree(made / part, released.RELEASED / name / READING / part, ignore=shutil.ignore_patterns("LOCK"))
+            shutil.copytree(made / part, released.RELEASED / name / folder / part, ignore=shutil.ignore_patterns("LOCK"))
 
 
 if __name__ == "__main__":

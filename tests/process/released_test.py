@@ -12,6 +12,7 @@ import released
 import released_archive
 import released_backup
 import released_formats
+import released_levels
 import released_reading
 import s3_servers
 
@@ -85,6 +86,9 @@ class Stored(Case):
 
     def test_data_written_by_an_older_version_is_queried_with_the_current_field_parsing_rules(self):
         released_reading.check(self, self.opened(released.RELEASED / "11d3a88d" / released_reading.READING))
+
+    def test_the_levels_and_clients_that_version_0_5_0_stored_are_not_used(self):
+        released_levels.check(self, self.opened(released.RELEASED / "3bd252b7" / released_levels.LEVELS))
 
 
 class GoesOn(Case):

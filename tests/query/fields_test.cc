@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "oklog/query/csv_columns.h"
+#include "oklog/query/reading/earlier_rules.h"
 
 using namespace oklog;
 
@@ -219,4 +220,27 @@ TEST_CASE("The number of fields in a line is limited, however they are nested") 
   CHECK(reader.all(many + "}").size() == fields_max);
   CHECK(value_in("19999", many + "}") == "1");
   CHECK(fields_in("{\"" + std::string(field_name_bytes_max, 'x') + "\":1,\"a\":2}") == "a=2#");
+}
+
+TEST_CASE("The client of an access log line is the first address in its X-Forwarded-For list") {
+  field_reader reader;
+  const auto client_of = [&](const std::string& line) {
+    const field_values found = reader.find(field_name("text.client"), {}, line);
+    return std::string(found.values.empty() ? "" : found.values.front());
+  };
+  const std::string rest = R"( - - [30/Dec/2026:12:00:01 +0000] "GET /a HTTP/1.1" 200 5)";
+  for (const char* const front :
+       {"1.1.1.1", "1.1.1.1, 2.2.2.2, 3.3.3.3", "1.1.1.1,2.2.2.2", R"("1.1.1.1, 2.2.2.2")",
+        "1.1.1.1, 2.2.2.2 3.3.3.3", "3.3.3.3 (1.1.1.1, 2.2.2.2)", "unknown, 1.1.1.1, 2.2.2.2",
+        "1.1.1.1, unknown, 2.2.2.2", "1.1.1.1:5120, 2.2.2.2:80", "shop.example:443 1.1.1.1, ::1",
+        "Dec 30 12:00:01 web1 nginx: 1.1.1.1, 2.2.2.2", "12:00:01, 1.1.1.1", "a, b 1.1.1.1"}) {
+    INFO(front);
+    CHECK(client_of(front + rest) == "1.1.1.1");
+  }
+  CHECK(client_of("2001:db8::7, 2.2.2.2" + rest) == "2001:db8::7");
+  CHECK(client_of("[2001:db8::7]:5120, 2.2.2.2" + rest) == "2001:db8::7");
+  CHECK(client_of(R"([2026-04-15T20:17:00.310Z] "GET /a HTTP/2" 204 - 154 0 226 100 )"
+                  R"("1.1.1.1,2.2.2.2" "curl" "cc21" "shop" "10.0.2.1:80")") == "1.1.1.1");
+  const auto read = [&] { return client_of("1.1.1.1, 2.2.2.2" + rest); };
+  CHECK(added_formats::with_and_without(read, 4).second == "2.2.2.2");
 }

@@ -1,11 +1,15 @@
 #include "oklog/query/level.h"
 
+#include <algorithm>
 #include <catch2/catch.hpp>
 
 #include "oklog/base/prng.h"
 #include "oklog/query/fields.h"
+#include "oklog/query/reading/earlier_rules.h"
+#include "oklog/query/shape.h"
 #include "query/format_lines.h"
 #include "query/logger_lines.h"
+#include "query/quoted_level_lines.h"
 
 using namespace oklog;
 
@@ -179,4 +183,41 @@ TEST_CASE("A line that merely mentions an error is not assigned a log level") {
                 {"", "GET /static/ERROR.png"},
                 {"", "2026-12-20 10:00:00 CET DETAIL:  Key (id)=(1) ERROR"},
                 {"", "1.2.3.4 - - [20/Dec/2026:10:00:00 +0000] \"GET /ERROR HTTP/1.1\" 200 5"}});
+}
+
+TEST_CASE("The application's own level wins over a quoted level and over that of its stream") {
+  field_reader reader;
+  for (const test::quoted_level_line& line : test::quoted_level_lines()) {
+    INFO(line.text);
+    const auto level = [&] { return name(reader.level(line.text)); };
+    CHECK(level() == line.level);
+    CHECK(added_formats::with_and_without(level, 4).second == line.earlier);
+    CHECK(name(reader.level(test::shipped("log", line.text))) == line.level);
+    const field_values found = reader.find(field_name("text.level"), {}, line.text);
+    CHECK((found.values.empty() ? "" : found.values.front()) == line.level);
+    CHECK(std::ranges::count(reader.all(line.text), "level", &text_field::name) ==
+          (line.level.empty() ? 0 : 1));
+  }
+}
+
+TEST_CASE("The corrected level rules change no pattern and hide no line from saved drop rules") {
+  const std::vector<test::quoted_level_line> lines = test::quoted_level_lines();
+  constexpr std::string_view bytes = " \n\t\"':|[]{}<>=,D7";
+  field_reader reader;
+  prng random(1);
+  for (int round = 0; round < 20'000; ++round) {
+    std::string line = lines[random.below(lines.size())].text;
+    for (std::uint64_t changes = random.below(4); changes > 0; --changes) {
+      line[random.below(line.size())] = bytes[random.below(bytes.size())];
+    }
+    if (random.chance(1, 4)) line.resize(random.below(line.size()));
+    INFO(line);
+    const auto level = [&] { return reader.level(line); };
+    REQUIRE(added_formats::with_and_without(level, 4).second == added_formats::without(level, 4));
+    REQUIRE(shape_of(line) == added_formats::without([&] { return shape_of(line); }));
+    REQUIRE((level() != line_level::debug || !find_debug_clues(line).empty()));
+  }
+  CHECK(shape_of("Note: gone n=1 sent_level=error") == shape_of("Note: gone n=1"));
+  CHECK(shape_of(R"(got this sent_level=error {"level":"info"})") ==
+        shape_of(R"(got this {"level":"info"})"));
 }

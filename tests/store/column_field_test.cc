@@ -9,6 +9,7 @@
 #include "columns/frames.h"
 #include "columns/lines.h"
 #include "query/format_lines.h"
+#include "query/quoted_level_lines.h"
 #include "store/scan/columns/column_condition.h"
 
 using namespace oklog;
@@ -205,6 +206,16 @@ TEST_CASE(
             "10:00:00 ERROR without fields",
             "level=x level=y",
         }) == 2);
+}
+
+TEST_CASE("Columns give the same level as the text if a line has a quoted level") {
+  for (const test::quoted_level_line& line : test::quoted_level_lines()) {
+    INFO(line.text);
+    if (line.text.find('\n') == line.text.npos) whole_after_comparing({"a=1", line.text.c_str()});
+  }
+  whole_after_comparing({R"({"PRIORITY":"6","MESSAGE":"ERROR gone"})",
+                         R"({"PRIORITY":"6","MESSAGE":"paid"})", R"({"level":["error","b"]})",
+                         R"({"level":["error"]})", R"(a b reply {"level":"audit"})"});
 }
 
 TEST_CASE("The level that is found while splitting a line agrees with the field reader") {

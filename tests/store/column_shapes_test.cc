@@ -77,6 +77,9 @@ TEST_CASE("patterns: every column that can affect a line's pattern is identified
            R"({"msg":"Dec %1%1 %1%1:00:00 web app: up %u"})",
            R"({"msg":"r %1","r 1":{"message":"%m"}})",
            R"({"msg":"web - - [%A +0000] \"GET /a?n=%u HTTP/1.1\" %c %u"})",
+           R"(%T INFO reply {"level":"%l","msg":"a"})",
+           R"(level=info msg=a level=%l)",
+           R"({"log":"INFO reply {\"level\":\"%l\"}"})",
            long_message}) {
     CAPTURE(form);
     CHECK(compare_column_shapes(test::numbered_lines(600, [&](int) { return maker.fill(form); })));

@@ -74,6 +74,7 @@ line_level level_of_node_crash(std::string_view text) {
 // as "Note: payment failed" only resembles a header, so the level that its library sent wins.
 line_level choose_level(std::string_view text, line_level header, const level_pairs& pairs) {
   if (header == line_level::none) {
+    if (pairs.words >= message_words_min && pairs.appended > pairs.leading) return pairs.appended;
     return first_level({pairs.leading, pairs.appended, pairs.trailing, pairs.inner});
   }
   constexpr std::size_t timestamp_bytes_max = 48;

@@ -2,6 +2,8 @@
 
 #include "features/drop/dropper.h"
 
+#include "oklog/base/text.h"
+
 namespace oklog::drop {
 namespace {
 
@@ -46,6 +48,18 @@ TEST_CASE(
   const std::size_t by_line = kept_by_saved_rule({.keep_ppm = million / 2}, lines).size();
   REQUIRE(by_line > 0);
   CHECK(kept_by_saved_rule({.keep_ppm = million / 2, .by = "path"}, lines).size() == by_line);
+}
+
+TEST_CASE("drop: a rule saved by version 0.5.0 does not drop lines whose level or client changed") {
+  const std::string request = R"(1.1.1.1, 2.2.2.2 - - [30/Dec/2026:12:00:01 +0000] "GET /" 200 5)";
+  const std::string corrected = "LOG:  set level='error'\nError: none sent_level=info\n" + request;
+  std::vector<std::string> lines{"INFO paid"};
+  for (const std::string_view line : split(corrected, '\n')) lines.emplace_back(line);
+  const char* const search = "level=info OR client=1.1.1.1";
+  CHECK(kept_by_saved_rule({.search = search, .reading = 4}, lines) == corrected + "\n");
+  CHECK(kept_by_saved_rule({.search = search, .reading = field_rules}, lines).empty());
+  CHECK(kept_by_saved_rule({.search = "status=200", .reading = 4},
+                           {request, "GET /a 200 3ms", "paid"}) == "paid\n");
 }
 
 }  // namespace oklog::drop

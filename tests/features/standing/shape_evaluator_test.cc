@@ -247,4 +247,26 @@ TEST_CASE(
   CHECK(unheard.evaluator->message_lost_at() > 0);
 }
 
+TEST_CASE("new shapes: lines with a corrected level are learned for one period after an upgrade") {
+  shape_rig rig;
+  CHECK(rig.after(1).empty());
+  rig.save();
+  rig.restart();
+  rig.evaluator->note_corrected_fields(rig.now);
+  rig.save();
+  CHECK(rig.after(6 * day_ms).empty());
+  rig.save();
+  rig.restart();
+  rig.evaluator->note_corrected_fields(rig.now);
+  CHECK(rig.evaluator->is_learning_corrections(rig.now));
+  rig.evaluator->add("disk is full", rig.now, rig.now, {}, {}, true);
+  rig.see("no route");
+  CHECK(rig.after(day_ms) == shape_list{"no route"});
+  CHECK_FALSE(rig.evaluator->is_learning_corrections(rig.now));
+
+  shape_evaluator added(rig.evaluator->rule(), rig.now);
+  added.note_corrected_fields(rig.now);
+  CHECK_FALSE(added.is_learning_corrections(rig.now));
+}
+
 }  // namespace oklog::standing::shape_test
