@@ -2,14 +2,17 @@
 and summaries that it built from them.
 
     OKLOG_BIN=/path/to/released/oklog released_levels.py NAME       writes tests/data/released/NAME/levels"""
+import datetime
 import pathlib
 import sys
 
+import oklog
 import released
+import released_formats
 import released_reading
 
 LEVELS = "levels"
-LINES = 1000  # Lines per topic. Every tenth line is an error, or comes from the client 1.1.1.1.
+LINES = 1000  # Lines per topic or service. Every tenth line is an error, or comes from the client 1.1.1.1.
 FORMS = {
     "columns": lambda n, bad: (f"12:00:00 {'ERROR' if bad else 'INFO'} reply: "
                                f'{{"n":{n},"shop":"tea","level":"{"info" if bad else "error"}"}}'),
@@ -27,6 +30,15 @@ def send(where, node):
         path = pathlib.Path(where) / f"{topic}.log"
         path.write_text("".join(form(n, n % 10 == 3) + "\n" for n in range(LINES)), encoding="ascii")
         released.do(where, node, "forward", "-topic", topic, str(path), "tcp://" + node.durable)
+    # Only a file that is grouped by service has summaries, so let the store merge two segments from a past hour.
+    begin = datetime.datetime.now(datetime.timezone.utc).replace(minute=0, second=0) - datetime.timedelta(hours=2)
+    for part in range(2):
+        for service in ("cart", "mail"):
+            lines = [f"{(begin + datetime.timedelta(minutes=part, milliseconds=n)).isoformat()} "
+                     + FORMS["columns"](n, n % 10 == 3) for n in range(LINES // 2)]
+            released_formats.post(node, f"topic=pods&label.app={service}", "\n".join(lines))
+        oklog.until(node.queue_is_empty, "the lines to reach the store")
+    oklog.until(lambda: released_formats.has_file_by_service(pathlib.Path(where)), "a merge", patience=600)
 
 
 def check(case, node):
@@ -41,9 +53,10 @@ def check(case, node):
         case.assertEqual(query(topic, "-search", f"{name}={rare} OR nothing").stdout.count(b"\n"), LINES // 10, topic)
         case.assertEqual(query(topic, "-top", name).stdout.decode().split(),
                          [usual, str(LINES - LINES // 10), rare, str(LINES // 10)])
-    for topic, name, shortcut in (("columns", "shop", b"count-statistics"), ("access", "path", b"aggregate-columns")):
+    case.assertEqual(query("pods", "-top", "level").stdout.decode().split(), ["info", "1800", "error", "200"])
+    for topic, name, shortcut in (("pods", "shop", b"count-statistics"), ("access", "path", b"aggregate-columns")):
         explained = query(topic, "-top", name, "-explain")
-        case.assertRegex(explained.stdout + explained.stderr, shortcut + rb" +1\b")
+        case.assertRegex(explained.stdout + explained.stderr, shortcut + rb" +[1-9]")
 
 
 if __name__ == "__main__":

@@ -202,10 +202,13 @@ struct field_reader::buffers {
     return failed && !find_custom_level(unused) ? line_level::error : line_level::none;
   }
 
+  // A JSON array has no level of its own, but the levels of its elements are fields.
+  bool is_array() const { return line.has_json() && line.json().is_array(); }
+
   // Finds a level such as `audit` in a line that has no standard level. `out` must be empty.
   bool find_custom_level(std::vector<std::string_view>& out) {
     if (!of_line.find_own(level_field, out)) return false;
-    return std::erase_if(out, is_quoted_level) == 0 || !out.empty();
+    return is_array() || std::erase_if(out, is_quoted_level) == 0 || !out.empty();
   }
 
   // Rails logs the status on a line that has neither a method nor a path.
@@ -334,7 +337,7 @@ std::span<const text_field> field_reader::all(std::string_view text, const label
   const line_level l = b_->level(text, is_row);
   b_->of_line.list(b_->fields);
   if (l != line_level::none) b_->fields.set(level_field, name(l), field_type::text);
-  if (l == line_level::none) {
+  if (l == line_level::none && !b_->is_array()) {
     b_->fields.drop([](const text_field& f, std::size_t) {
       return f.name == level_field && is_quoted_level(f.value);
     });

@@ -112,6 +112,9 @@ std::optional<std::size_t> column_rules::front(std::string_view line,
     if (pair->name.size() > column_name_bytes_max || pair->cef_escapes) return std::nullopt;
     const value_kind kind = pair->quoted ? value_kind::quoted : value_kind::word;
     out.push_back(value_in(line, pair->name, pair->value, kind));
+    // An input may have appended a level that takes precedence.
+    if (stated && (pair->name == "level" || pair->name == sent_level_key))
+      stated = line_level::none;
     if (stated) continue;
     const bool is_leading = pair->name.data() == line.data() + next_pair;
     stated = is_leading ? level_by_leading_pair(*pair) : line_level::none;
