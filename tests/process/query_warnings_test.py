@@ -58,6 +58,7 @@ class QueryWarnings(oklog.Case):
         add = ("alert", "add", "bad", "-more-than", "0", "-replace", "-where")
         self.assertIn("There are matches for -search status=502", self.stderr_of(*add, "stauts=502"))
         self.assertEqual(self.stderr_of(*add, "status=503"), "")
+        self.assertIn("would find matches (-i)\n", self.stderr_of(*add[:-1], "-q", "SLOW"))
         path = self.private_file("rules.yaml", "alerts:\n  - {name: typo, more-than: 0, where: stauts=502}\n")
         self.assertIn("status=502", self.stderr_of("config", "apply", path, "-dry-run", code=4))
 

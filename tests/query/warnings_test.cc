@@ -68,7 +68,7 @@ TEST_CASE("warnings: a search is also checked in the form in which it is stored"
 }
 
 TEST_CASE("warnings: impossible values and contradictions are reported", "[query]") {
-  expect_warning("no_such_level", "search", {"level=eror", "level=error,critcal"});
+  expect_warning("no_such_level", "search", {"level=errors", "level=error,critcal"});
   expect_warning("no_such_topic", "where", {"topic=my.app"});
   expect_warning("no_such_label", "where", {"host=", "label.a/b=c"});
   expect_warning("contradiction", "search",

@@ -85,7 +85,8 @@ env::awaitable<std::string> warning_from_lines(http::client by, std::string node
                                                std::string question) {
   // Most alerts wait for lines that are rare, so a different value is not evidence of a mistake.
   constexpr std::string_view conclusive =
-      "near elsewhere hidden durations numbers label_value as_text any_case keeps_case";
+      "near elsewhere hidden durations numbers label_value as_text any_case keeps_case escaped "
+      "contains";
   const auto asked = api::read_question(question);
   if (!asked || !query_warnings(*asked).empty()) co_return "";
   const auto get = [&](const std::string& target) {
@@ -102,8 +103,9 @@ env::awaitable<std::string> warning_from_lines(http::client by, std::string node
       std::ranges::count(split(conclusive, ' '), why.reasons.back().code) == 0) {
     co_return "";
   }
-  co_return "warning: this query matches no line of the last hour; " + why.sentence() +
-      ". There are matches for -search " + shell_word(printable(why.search));
+  std::string text = "warning: this query matches no line of the last hour; " + why.sentence();
+  if (why.reasons.back().code == "any_case") co_return text + " (-i)";
+  co_return text + ". There are matches for -search " + shell_word(printable(why.search));
 }
 
 env::awaitable<result<api::named_edition>> write_rule(http::client by, std::string node,

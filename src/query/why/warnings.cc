@@ -56,7 +56,8 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 20> warning_
      "status>=500"},
     {"time", "{text} does not set a time range. It is treated as text to search for"},
     {"no_such_level",
-     "{text} is not a log level. The levels are trace, debug, info, warn, error and fatal"},
+     "{text} is not a standard log level (trace, debug, info, warn, error or fatal), so only lines "
+     "with exactly this level match"},
     {"no_such_topic",
      "{text} can never match, because topic names consist of letters, digits, _ and -"},
     {"no_such_label", "{text} can never match, because no label can have this name and value"},
@@ -195,9 +196,9 @@ std::string about_where(const std::string& text) {
 // "could not", "not found", "file or directory" and "user 'root'". A marker hides them meanwhile.
 no_match::repair without_foreign_syntax(std::string search) {
   static const re2::RE2 prose(
-      R"((?i)\b(?:((?:could|can|is|are|was|were|do|does|did|has|have|will|would|should|must|may) ))"
-      R"((not )|(not (?:found|ready|set|valid|enough|yet|an?|\w+(?:ed|ing|ble))\b)|(file )(or dir)|)"
-      R"(( )('\S+')))");
+      R"((?i)\b(?:((?:could|can|is|are|was|were|do|does|did|has|have|will|would|should|must|may))"
+      R"( )(not )|(not (?:found|ready|set|valid|enough|yet|an?|\w+(?:ed|ing|ble))\b)|)"
+      R"((file )(or dir)|( )('\S+')))");
   re2::RE2::GlobalReplace(&search, prose, "\\1\\4\\6\x01\\2\\3\\5\\7");
   no_match::repair fixed = no_match::without_habits(search, no_match::likelihood::probable);
   std::erase(fixed.text, '\x01');
@@ -239,7 +240,7 @@ class query_checker {
       const bool is_pattern = name == "q" || name == "and" || name == "not";
       if (name == "search") {
         check_search(value);
-      } else if (name == "where") {
+      } else if (name == "where" || name == "field") {
         check_where(value);
       } else if (is_pattern && is_literal && from_search && name != "not" &&
                  !grammar::contains_any(value, " \"\r\n")) {

@@ -536,7 +536,7 @@ export const warningsZh: Record<string, string> = {
   regex_value: "{text} 被当作一个字面值。如需匹配正则表达式，请用 ~ 代替 =",
   status_class: "{text} 被当作一个字面值。如需匹配范围，请用 status>=500 之类的比较",
   time: "{text} 不会设置时间范围，而是被当作要搜索的文字",
-  no_such_level: "{text} 不是日志级别。级别有 trace、debug、info、warn、error 和 fatal",
+  no_such_level: "{text} 不是标准日志级别（trace、debug、info、warn、error 或 fatal），因此只匹配级别恰好为此值的日志",
   no_such_topic: "{text} 永远不会匹配，因为主题名只能由字母、数字、_ 和 - 组成",
   no_such_label: "{text} 永远不会匹配，因为标签不可能有这样的名称和值",
   contradiction: "{text} 与 {other} 相矛盾，而日志必须同时满足两者",

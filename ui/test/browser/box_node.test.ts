@@ -147,3 +147,11 @@ test("box: syntax errors are shown in the UI's language", options, async () => {
   await w.text(".notice.error", /^The search is too long/);
   await w.close(/status of 400/);
 });
+
+test("box: a likely mistake is reported in the banner and in the form for an alert", options, async () => {
+  const w = await Watched.open(browser, node.page);
+  await w.ask("zebra or yak");
+  await w.text("#notices .warning", /Did you mean 'zebra OR yak'\?/);
+  await w.page.getByRole("button", { name: "Alert me" }).click();
+  await w.text(".standing-form .attention", /Did you mean 'zebra OR yak'\?/);
+});
