@@ -66,6 +66,7 @@ class EmptyResult(oklog.Case):
         self.check(("query -c nullpointer", "case-insensitive", "1\n"),
                    ("tail ошибка", "case-insensitive", "ОШИБКА"),
                    ("grep -E 'nullp.*exception'", "case-insensitive", "java"),
+                   ("grep -w ошибка", "case-insensitive", "java"),
                    ("logs -- --VERBOSE", "case-insensitive", "java"),
                    ("query -where service=Checkout", "case-sensitively", "checkout"))
 
@@ -88,6 +89,7 @@ class EmptyResult(oklog.Case):
                    ("query -search 'service:chcekout bank'", "similar value: checkout", "checkout"),
                    ("query -where city=Zurich", "similar value: Zürich", "checkout"),
                    ("grep -E 'bank|zebra' -where service=checkuot", "similar", "checkout"),
+                   ("patterns service=chekout", "similar value: checkout", "{service"),
                    ("query -topic biling", "similar value: billing", "refund"),
                    ("logs --namespace paymnets", "similar value: payments", "pod started"),
                    ("""query -search 'reason:"card declined"'""", "part of a value of reason", "twice"),
@@ -103,7 +105,7 @@ class EmptyResult(oklog.Case):
                    ("logs --unit billing", "a topic billing", "refund"),
                    ("logs -u shop", "unit shop.service", "order paid"),
                    ("tail --unit shop", "unit shop.service", "order paid"),
-                   ("tail -u sync.service", "unit sync.service", "copied"))
+                   ("tail -u sync", "unit sync.service", "copied"))
 
     def test_a_longer_range_is_suggested_only_if_it_has_matches(self):
         self.check(("query 4711", "older", "invoice"), ("logs 0815", "older", "invoice"), ("grep 4711", "older", "invoice"))
@@ -118,6 +120,10 @@ class EmptyResult(oklog.Case):
         self.assertEqual(suggested, "oklog query -not 'a b' -o json -search Müller -topic default")
         self.assertIn("Zahlung", json.loads(self.shell(suggested, **env).stdout)["line"])
 
+    def test_no_command_is_suggested_if_an_environment_variable_would_still_apply(self):
+        env = {"OKLOG_STORE": self.server.api, "OKLOG_WHERE": "service=chekout"}
+        oklog.until(lambda: "There are matches for -search service=checkout" in self.shell("oklog query", **env).stderr, "a hint")
+
     def test_files_get_the_same_hints(self):
         path = os.path.join(self.where, "my app.log")
         with open(path, "w", encoding="utf-8") as f:
@@ -128,7 +134,7 @@ class EmptyResult(oklog.Case):
     def test_a_hint_reveals_nothing_about_topics_that_the_token_cannot_read(self):
         access = self.private_file("access")
         admin = self.make_token(access, "ops", "-may", "admin")
-        reader = self.make_token(access, "ann", "-may", "read", "-topics", "web*")
+        reader = self.make_token(access, "ann", "-may", "read", "-topics", "web")
         node = self.node(*oklog.QUICK, "-access", access).start()
         earlier = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(hours=3)
         for text, flags in ((LINES, "-topic {team} -label team=xweb -label unit=webshop.service -label source=sync.service"),

@@ -1,6 +1,7 @@
 #include "cmd/oklog/query/suggested_command.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <map>
 
 #include "oklog/base/shell_word.h"
@@ -81,7 +82,7 @@ std::string suggested_command(const flags& f, const query_options& o, const no_m
     return printable(line.text());
   }
   // Words outside -search are case-sensitive, but the node has tested them as part of a search.
-  const bool has_patterns = !o.words.empty() || f.given("q") || f.given("and") || !f.has("search");
+  const bool has_patterns = !f.has("search") || !o.words.empty() || f.value("q") || f.value("and");
   if (!has_patterns && correct_in_place(why, line)) return printable(line.text());
   std::string replaced(condition_flags);
   if (why.has_words) replaced += " q and regex";
@@ -89,7 +90,7 @@ std::string suggested_command(const flags& f, const query_options& o, const no_m
   if (!f.has("search")) turn_grep_into_query(o.pattern, !why.has_words, line);
   for (const std::string_view part : split(replaced, ' ')) {
     const std::string name(part);
-    if (f.has(name) && !f.typed(name) && f.value(name)) return "";
+    if (!f.typed(name) && std::getenv(f.variable(name).c_str()) != nullptr) return "";
     line.values.erase(name);
   }
   line.words = why.has_words ? std::vector<std::string>() : o.words;
