@@ -24,6 +24,9 @@ class column_maker {
  public:
   explicit column_maker(std::uint64_t seed) : encoder_(rules_, seed) {}
 
+  // Sets whether free text may be stored as templates and variables (-store.columns=all).
+  void allow_templates(bool yes) { templates_ = yes; }
+
   // Returns true if the source's next records should be collected for make().
   bool is_worth_trying(std::string_view source) { return history_of(source).skipped_left == 0; }
   // Returns true if a text block's records should be collected for make() instead of being copied.
@@ -58,6 +61,7 @@ class column_maker {
   std::string frames_;
   std::map<std::string, history, std::less<>> sources_;
   column_counts counts_;
+  bool templates_ = false;
 };
 
 }  // namespace oklog
