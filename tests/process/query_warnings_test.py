@@ -58,9 +58,16 @@ class QueryWarnings(oklog.Case):
         add = ("alert", "add", "bad", "-more-than", "0", "-replace", "-where")
         self.assertIn("There are matches for -search status=502", self.stderr_of(*add, "stauts=502"))
         self.assertEqual(self.stderr_of(*add, "status=503"), "")
-        self.assertIn("would find matches (-i)\n", self.stderr_of(*add[:-1], "-q", "SLOW"))
+        self.assertIn("would find matches. Add -i, or `i: true` in YAML\n", self.stderr_of(*add[:-1], "-q", "SLOW"))
         path = self.private_file("rules.yaml", "alerts:\n  - {name: typo, more-than: 0, where: stauts=502}\n")
         self.assertIn("status=502", self.stderr_of("config", "apply", path, "-dry-run", code=4))
+
+    def test_no_regular_expression_that_matches_every_line_is_suggested(self):
+        for text in ("| ERROR |", "|ERROR|", "ERROR|"):
+            self.assertEqual(self.stderr_of("alert", "add", "bars", "-more-than", "0", "-replace", "-q", text), "")
+            for query in ((text,), ("-where", "msg=" + text)):
+                self.assertNotRegex(self.stderr_of("query", *query, code=1), "Try:|-regex")
+        oklog.until(lambda: "-search '/slow|zebra/'" in self.stderr_of("query", "slow|zebra", code=1), "a suggestion")
 
     def test_the_http_api_and_mcp_return_the_warnings(self):
         question = "search=timeout+or+refused"

@@ -104,7 +104,7 @@ env::awaitable<std::string> warning_from_lines(http::client by, std::string node
     co_return "";
   }
   std::string text = "warning: this query matches no line of the last hour; " + why.sentence();
-  if (why.reasons.back().code == "any_case") co_return text + " (-i)";
+  if (why.reasons.back().code == "any_case") co_return text + ". Add -i, or `i: true` in YAML";
   co_return text + ". There are matches for -search " + shell_word(printable(why.search));
 }
 

@@ -80,10 +80,13 @@ void add_as_condition(const std::string& word, repairs& out) {
   }
 }
 
-// These characters are rare in log lines but common in regular expressions.
+// These characters are rare in log lines but common in regular expressions. A text such as |ERROR|
+// does not count, because as a regular expression it would match every line.
 bool resembles_regex(const std::string& text) {
-  return contains_any(text, "|\\") || text.find(".*") != text.npos || text.starts_with('^') ||
-         text.ends_with('$');
+  const bool has_operator = contains_any(text, "|\\") || text.find(".*") != text.npos ||
+                            text.starts_with('^') || text.ends_with('$');
+  return has_operator &&
+         !re2::RE2::PartialMatch("", re2::RE2(std::string(trim(text, "/")), re2::RE2::Quiet));
 }
 
 // Adds the suggestions that /store/search also makes.

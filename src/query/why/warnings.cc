@@ -106,7 +106,7 @@ std::span<const text_check> text_checks() {
        {R"(^[^|:]*\w(\|\w[^|]*)+$|\.[*+]|\\[dsw][+*{]|\\\.\w|^\^\w|\(\?i\)|\[0-9)"}},
       {literal_text, warning_level::probable, "quoted", {R"(^["']\w+( \w+)+["']$)"}},
       {literal_text, warning_level::hint, "condition", {R"(^\pL[\w.]*(!?[=~]|[<>]=?)[^\s=~]\S*$)"}},
-      {literal_text, warning_level::hint, "regex", {R"([|\\]|^\^|\$$)"}},
+      {literal_text, warning_level::hint, "regex", {R"(^[^|]+(\|[^|]+)+$|\\|^\^|\$$)"}},
       {literal_text, warning_level::hint, "quoted", {R"(^".+"$)"}},
       {literal_text,
        warning_level::hint,
