@@ -94,7 +94,8 @@ class Erase(oklog.Case):
         oklog.until(lambda: self.count() == 22, "the lines are there")
         dry = self.erase("-where", "user=1042", "-dry-run")
         self.assertIn("| user=1042 paid 2 | user=1042 paid 6 | user=1042 paid 10 2 other lines contain", dry)
-        self.assertIn("oklog erase -q user=1042 ", dry)
+        self.assertIn("oklog erase -q user=1042 -dry-run ", dry)
+        self.assertRegex(self.erase("paid", "-dry-run", code=2), "erase -q paid -dry-run .* erase -topic paid -dry-run ")
         self.assertIn("contains a password or another secret, add -once", dry)
 
     def test_the_saved_query_of_an_erasure_is_deleted_if_the_once_flag_is_set_or_the_erase_end_command_is_run(self):

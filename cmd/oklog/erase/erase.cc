@@ -105,11 +105,11 @@ env::awaitable<std::optional<int>> review_erasure(env::scheduler& loop, const er
   const bool pointless = found.lines == 0 && o.excludes;
   end_progress();
   if (!o.json) {
-    (void)write_out(erase_preview_screen(preview));
+    (void)write_out(erase_preview_screen(preview, o.dry_run));
   } else if (o.dry_run || refused || pointless) {
     (void)write_out(to_json(preview));
   } else if (!o.yes) {
-    std::fputs(erase_preview_screen(preview).c_str(), stderr);
+    std::fputs(erase_preview_screen(preview, o.dry_run).c_str(), stderr);
   }
   if (refused) {
     co_return say("erase",
@@ -232,7 +232,7 @@ std::optional<int> check_unset_variables(const flags& f, const std::vector<std::
 // Builds the erasure's query. -search is sent as typed, so that the receipt shows it unchanged.
 std::optional<int> make_erase_question(const flags& f, erase_options& o, env::environment env) {
   const wall_time now = env.clock.now();
-  if (!o.words.empty()) return say("erase", about_words_to_erase(o.words), exit_usage);
+  if (!o.words.empty()) return say("erase", about_words_to_erase(o.words, o.dry_run), exit_usage);
   query_options& s = o.search;
   split_patterns(s.pattern);
   if (auto code = check(f, s.pattern)) return code;

@@ -129,21 +129,20 @@ std::vector<std::string> obstacles_of_receipt(const api::erase_receipt& r) {
 }
 
 std::string about_lines_with(const char* what, const std::optional<api::other_lines>& others,
-                             bool once) {
+                             const std::string& kept_flags) {
   if (!others) return "";
   const std::uint64_t lines = others->lines;
   std::string text = lines > erasure_records_max ? "At least " : "";
   text += erase_count(lines, "other line") + (lines == 1 ? " contains " : " contain ") + what +
-          " and would not be erased. The following command erases those lines too. Check its "
+          " and would not be erased. The following command includes those lines too. Check its "
           "preview carefully, because the text may be part of a longer value:";
-  return "\n" + wrapped(text) + "  oklog erase " + printable(others->question) +
-         (once ? " -once\n" : "\n");
+  return "\n" + wrapped(text) + "  oklog erase " + printable(others->question) + kept_flags + "\n";
 }
 
-std::string about_other_lines(const api::erase_preview& preview) {
-  return about_lines_with("the condition as plain text", preview.others, preview.once) +
-         about_lines_with("the text in an escaped or percent-encoded form", preview.spelled,
-                          preview.once);
+std::string about_other_lines(const api::erase_preview& preview, bool dry_run) {
+  const std::string kept = std::string(preview.once ? " -once" : "") + (dry_run ? " -dry-run" : "");
+  return about_lines_with("the condition as plain text", preview.others, kept) +
+         about_lines_with("the text in an escaped or percent-encoded form", preview.spelled, kept);
 }
 
 std::string about_later_lines(const api::erase_preview& preview) {
@@ -174,7 +173,7 @@ std::string erased_lines_text(std::uint64_t lines) {
   return erase_count(lines, "line");
 }
 
-std::string erase_preview_screen(const api::erase_preview& preview) {
+std::string erase_preview_screen(const api::erase_preview& preview, bool dry_run) {
   const erasure_findings& found = preview.found;
   std::string out = table_of_days(found);
   out += found.lines == 0 ? "No stored lines match.\n"
@@ -184,7 +183,7 @@ std::string erase_preview_screen(const api::erase_preview& preview) {
            " of long lines, because all parts of a split line are erased together.\n";
   }
   for (const std::string& line : preview.samples) out += "  | " + printable(line) + "\n";
-  out += about_other_lines(preview) + "\n" + wrapped(about_later_lines(preview));
+  out += about_other_lines(preview, dry_run) + "\n" + wrapped(about_later_lines(preview));
   return out + what_stays(found, preview.beyond_reach);
 }
 
@@ -262,10 +261,10 @@ std::string erase_receipt_screen(const api::erase_receipt& r) {
          what_stays(facts.found, r.beyond_reach);
 }
 
-std::string about_words_to_erase(const std::vector<std::string>& words) {
+std::string about_words_to_erase(const std::vector<std::string>& words, bool dry_run) {
   const std::string text = join_with(words, " ");
-  const auto command = [](const char* flag, const std::string& value) {
-    return "  oklog erase " + question_flags({{flag, value}});
+  const auto command = [dry_run](const char* flag, const std::string& value) {
+    return "  oklog erase " + question_flags({{flag, value}}) + (dry_run ? " -dry-run" : "");
   };
   erase_rows rows{{command("q", text), "lines that contain this text anywhere"}};
   const bool is_condition = text.find_first_of("=<>~") != std::string::npos;
