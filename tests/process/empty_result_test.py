@@ -109,6 +109,9 @@ class EmptyResult(oklog.Case):
 
     def test_a_longer_range_is_suggested_only_if_it_has_matches(self):
         self.check(("query 4711", "older", "invoice"), ("logs 0815", "older", "invoice"), ("grep 4711", "older", "invoice"))
+        self.check(("query INVOICE", "case-insensitive", "invoice 4711"), ("grep Invoice", "case-insensitive", "invoice 4711"))
+        self.assertEqual(self.suggestion("oklog query invoice", OKLOG_STORE=self.server.api)[1], "oklog query invoice -from 7d")
+        self.assertEqual(self.shell(f"oklog query -store {self.server.api} 4711 -from 2h").stderr, "")
         command = f"oklog query -store {self.server.api} zebra"
         oklog.until(lambda: "No older line matches" in self.shell(command).stderr, "the node has searched all lines")
 

@@ -81,7 +81,7 @@ void say_no_match(const char* verb, const query_options& o, const no_match_answe
   if (!o.quiet && (default_range || stderr_is_terminal())) {
     std::string text = found_nothing(o, now);
     if (why.none_older) {
-      text += ". No older line matches either, so an earlier -from would not help";
+      text += ". No older line matches this query either";
     } else if (default_range && !why.matches) {
       text += ". To search further back, use -from, such as -from 7d";
     }

@@ -76,8 +76,10 @@ std::string suggested_command(const flags& f, const query_options& o, const no_m
   command_line line{f.verb(), f.words(), {}};
   for (const std::string& name : f.typed_names()) line.values[name] = f.values(name);
   if (why.search.empty()) {
-    line.values.erase("no-ignore-case");
-    if (why.from.empty()) line.values["i"] = {};
+    if (why.reasons.front().code == "any_case") {
+      line.values.erase("no-ignore-case");
+      line.values["i"] = {};
+    }
     if (!why.from.empty()) line.values["from"] = {why.from};
     return printable(line.text());
   }

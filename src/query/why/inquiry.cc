@@ -160,11 +160,12 @@ class examiner {
     examine_topics();
     no_match_answer answer = corrected();
     if (answer.matches || !tries_older_) return answer;
-    const probe_result& ever = matches_since(earliest_start);
+    const probe_result& ever = matches_since(earliest_start, has_case_);
     answer.none_older = ever.lines.empty() && ever.searched_all;
     if (ever.lines.empty()) return answer;
-    const char* const from = matches_since("7d").lines.empty() ? earliest_start : "7d";
-    return {.reasons = {reason("older")}, .matches = true, .from = from};
+    const bool any_case = matches_since(earliest_start, false).lines.empty();
+    const char* const from = matches_since("7d", any_case).lines.empty() ? earliest_start : "7d";
+    return {.reasons = {reason(any_case ? "any_case" : "older")}, .matches = true, .from = from};
   }
 
  private:
@@ -179,8 +180,9 @@ class examiner {
     has_topics_ = true;
   }
 
-  const probe_result& matches_since(const char* from) {
+  const probe_result& matches_since(const char* from, bool any_case) {
     parameters asked = question_.as_typed;
+    if (any_case) asked.emplace_back("i", "fold");
     asked.emplace_back("from", from);
     return known_.probe(std::move(asked), 1);
   }
