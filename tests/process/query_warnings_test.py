@@ -62,6 +62,16 @@ class QueryWarnings(oklog.Case):
         path = self.private_file("rules.yaml", "alerts:\n  - {name: typo, more-than: 0, where: stauts=502}\n")
         self.assertIn("status=502", self.stderr_of("config", "apply", path, "-dry-run", code=4))
 
+    def test_a_misspelled_topic_or_value_and_escaped_text_are_reported_but_the_opposite_of_a_value_is_not(self):
+        self.n.forward(b'{"service":"checkout","state":"healthy","user":"M\\u00fcller"}\n', "-topic", "web")
+        add = ("alert", "add", "bad", "-more-than", "0", "-replace")
+        for flag, value, meant in (("-topic", "wbe", "topic=web"), ("-where", "service=chekout", "service=checkout"),
+                                   ("-q", "Müller", "Müller")):
+            oklog.until(lambda: "-search " + meant in self.stderr_of(*add, flag, value), "a warning about " + value)
+        self.assertEqual(self.stderr_of(*add, "-where", "state=unhealthy"), "")
+        self.assertEqual(self.stderr_of(*add, "-topic", "wiz"), "")
+        oklog.until(lambda: "-topic web" in self.stderr_of("query", "-topic", "wbe", code=1), "a suggestion")
+
     def test_no_regular_expression_that_matches_every_line_is_suggested(self):
         for text in ("| ERROR |", "|ERROR|", "ERROR|"):
             self.assertEqual(self.stderr_of("alert", "add", "bars", "-more-than", "0", "-replace", "-q", text), "")

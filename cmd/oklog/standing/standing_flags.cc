@@ -83,10 +83,11 @@ result<std::string> name_of_question(const standing_flags& s) {
 
 env::awaitable<std::string> warning_from_lines(http::client by, std::string node,
                                                std::string question) {
-  // Most alerts wait for lines that are rare, so a different value is not evidence of a mistake.
+  // Most alerts wait for rare lines, so a missing field or value alone is not evidence of a
+  // mistake.
   constexpr std::string_view conclusive =
       "near elsewhere hidden durations numbers label_value as_text any_case keeps_case escaped "
-      "contains";
+      "contains similar user_unit unit_name topic_name";
   const auto asked = api::read_question(question);
   if (!asked || !query_warnings(*asked).empty()) co_return "";
   const auto get = [&](const std::string& target) {

@@ -44,11 +44,16 @@ std::string byte_per_character(std::string_view text) {
   return bytes;
 }
 
-// Values that differ only in their digits, such as web1 and web2, name different things.
+// Values that differ only in their digits or in a prefix, such as web1 and web2 or healthy and
+// unhealthy, name different things. In a word of three letters, only a swap counts as a typo.
 bool is_typo_of(const std::string& typed, const std::string& value) {
   std::string a = byte_per_character(typed);
   std::string b = byte_per_character(value);
-  if (!is_misspelt(a, b)) return false;
+  const bool swapped =
+      a.size() == 3 && std::ranges::is_permutation(a, b) && edit_distance(a, b) == 1;
+  if (!swapped && !is_misspelt(a, b)) return false;
+  if (a.size() < b.size()) a.swap(b);
+  if (a.substr(2) == b) return false;
   std::erase_if(a, is_digit);
   std::erase_if(b, is_digit);
   return a != b;
