@@ -54,6 +54,20 @@ class QueryWarnings(oklog.Case):
                              r"rules.yaml:4: alert disk: q: .* ends with a line break")
         self.assertEqual(self.stderr_of("config", "apply", self.private_file("good.yaml", RULES % ">-"), "-yes"), "")
 
+    def test_config_apply_reports_conditions_that_yaml_has_joined_or_split(self):
+        def apply(where):
+            path = self.private_file("rules.yaml", f"alerts:\n  - name: bad\n    more-than: 0\n    where: {where}\n")
+            done = oklog.run("config", "apply", path, "-dry-run", "-store", self.n.api)
+            self.assertEqual(done.returncode, 4, done)
+            return done.stdout.decode(), done.stderr.decode()
+
+        preview, warning = apply("|-\n      status=502\n      msg=slow")
+        self.assertIn(r'+ where: "status=502\nmsg=slow"', preview)
+        self.assertIn("use a YAML list", warning)
+        for values in ("status=500,502", "level=warn,error", "method=GET,POST"):
+            self.assertRegex(apply(f"[{values}]")[1], "rules.yaml:4: .* is treated as the name of a field")
+        self.assertEqual(apply("[status=502, msg]")[1], "")
+
     def test_a_misspelled_field_is_reported_but_a_value_that_has_not_occurred_yet_is_not(self):
         add = ("alert", "add", "bad", "-more-than", "0", "-replace", "-where")
         self.assertIn("There are matches for -search status=502", self.stderr_of(*add, "stauts=502"))

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cmd/oklog/config/object.h"
 #include "oklog/base/ascii.h"
 #include "oklog/base/secret_names.h"
 #include "oklog/base/text.h"
@@ -187,6 +188,9 @@ std::vector<setting_change> form_difference(const ordered_json& from, const orde
             sign == '-' && shown == value && std::ranges::any_of(fresh, is_referenced);
         if (is_referenced(value) || replaced) shown = omitted_mark;
         if (shown != value) shown += sign == '+' ? " (new secret)" : " (old secret)";
+        // Separate lines would look like the items of a list.
+        if (is_repeatable_key(key) && shown.find('\n') != shown.npos)
+          shown = json_text(json(shown));
         for (const std::string_view line : split(trim_right(shown, "\n"), '\n')) {
           all.push_back({sign, printable(key), printable(line)});
         }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "oklog/base/ascii.h"
 #include "oklog/base/json.h"
@@ -22,11 +23,16 @@ namespace oklog {
 namespace {
 
 // The web UI translates these messages by their codes (ui/src/words/said_zh.ts).
-constexpr std::array<std::pair<std::string_view, std::string_view>, 20> warning_wordings{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 21> warning_wordings{{
     {"final_break",
      "{text} ends with a line break, so it cannot match the end of a line. In YAML, use >- or |- "
      "instead of > or |"},
-    {"inner_break", "{text} contains a line break, so it can match only multi-line records"},
+    {"inner_break",
+     "{text} contains a line break, so it can match only multi-line records. For several values, "
+     "repeat the flag or use a YAML list"},
+    {"split_list",
+     "{text} is treated as the name of a field that must exist. Several values require a search, "
+     "as in -search status=500,502"},
     {"invisible",
      "{text} contains a non-breaking space or an invisible character, which must occur in the line "
      "too. If you pasted this text, retype it"},
@@ -222,6 +228,14 @@ bool contradicts(const std::string& first, const std::string& second, const quer
          !(one->fits(b.value) && other->fits(a.value));
 }
 
+// Returns true if YAML has probably split a list of values, as in `where: [status=500,502]`.
+bool continues_value_list(const condition_text& before, const condition_text& c) {
+  static const re2::RE2 same_kind(R"(\d+,\d+|[A-Z]+,[A-Z]+)");
+  if (before.op != "=" || !c.op.empty() || c.negated) return false;
+  return before.name == "level" ? level_of_word(c.name) != line_level::none
+                                : re2::RE2::FullMatch(before.value + "," + c.name, same_kind);
+}
+
 class query_checker {
  public:
   explicit query_checker(parameters asked) {
@@ -295,6 +309,7 @@ class query_checker {
 
   void check_where(const std::string& text) {
     const condition_text c = split_condition(text);
+    if (continues_value_list(std::exchange(previous_, c), c)) return add("split_list", text);
     const std::string about = grammar::contains_any(text, "\r\n") ? "" : about_where(text);
     if (!about.empty()) {
       found.push_back({"where_syntax", warning_level::certain, parameter_, excerpt(text), "",
@@ -369,7 +384,8 @@ class query_checker {
   }
 
   extraction extracted_;
-  std::string parameter_;  // The parameter that is being checked.
+  condition_text previous_;  // The most recent `where` condition.
+  std::string parameter_;    // The parameter that is being checked.
 };
 
 }  // namespace

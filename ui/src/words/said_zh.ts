@@ -522,7 +522,8 @@ export const reasonsZh: Record<string, string> = {
 // These warnings about queries are keyed by the codes in src/query/why/warnings.cc.
 export const warningsZh: Record<string, string> = {
   final_break: "{text} 以换行符结尾，因此无法匹配行尾。在 YAML 中请用 >- 或 |- 代替 > 或 |",
-  inner_break: "{text} 含有换行符，因此只能匹配多行记录",
+  inner_break: "{text} 含有换行符，因此只能匹配多行记录。如需指定多个值，请重复该参数或使用 YAML 列表",
+  split_list: "{text} 被当作一个必须存在的字段的名称。多个值需要写在搜索中，例如 -search status=500,502",
   invisible: "{text} 含有不换行空格或不可见字符，日志中也必须有该字符才能匹配。如果是粘贴的，请重新输入",
   typographic: "{text} 含有排版引号或破折号，与普通字符不匹配。如果是粘贴的，请重新输入",
   logql: "{text} 被当作要搜索的文字。请用 -where 代替 LogQL 选择器，如 -where app=web",
