@@ -74,6 +74,19 @@ warn warn DEBUG mode is enabled level=warn
 warn warn ALERT: disk almost full level=warn
 error error level=debug is not allowed level=error
 info info 3 ERROR lines found level=info
+info error order paid level=info severity_text=Information level=error
+info error order paid level=info severity_number=10 user=7 level=error
+error error changed level=debug level=error severity_text=Failure
+# Loki's structured metadata counts if the message has no level.
+warn - disk almost full detected_level=warn
+error - payment failed detected_level=info severity_text=ERROR user=7
+error - payment failed severity_text=ERROR detected_level=info
+warn - detected_level=warn {"msg":"slow"}
+error error detected_level=info {"log":"ERROR gone"}
+error error ERROR gone detected_level=info
+error error user=7 detected_level=info level=error
+- - payment failed detected_level=unknown
+- - the filter severity_text=ERROR was saved
 # The level of a whole stream never overrides the application's.
 error error level=info {"level":"error"}
 error info level=error msg=gone level=info

@@ -132,6 +132,7 @@ level_members judge_text(const field_line& line, std::string_view text) {
   if (is_message && members.level != line_level::none) return members;
   const line_level level = choose_level(text, header, pairs);
   if (level != line_level::none) return {level};
+  of_stream = first_level({pairs.metadata, of_stream});
   const bool counts =
       has_json && (is_message || has_time_member(line.json()) ||
                    !level_pairs_of(text.substr(0, find_loose_object(text))).has_message);

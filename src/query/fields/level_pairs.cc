@@ -7,6 +7,7 @@
 #include "oklog/base/text.h"
 #include "oklog/query/field_heads.h"
 #include "oklog/query/field_pairs.h"
+#include "oklog/query/otlp_severity.h"
 #include "oklog/query/reading/earlier_rules.h"
 #include "query/fields/field_time.h"
 #include "query/fields/level_head.h"
@@ -68,6 +69,12 @@ class level_pair_reader {
 
   void add(const field_pair& pair, std::size_t begin) {
     found_.has_message |= pair.name == "msg" || pair.name == "message";
+    // The OTLP input puts these keys after the record's severity and before its attributes.
+    const bool is_severity = pair.name == severity_text_field;
+    if (is_severity || pair.name == severity_number_field) is_sent_ = appended_ != none;
+    if (is_severity || (pair.name == "detected_level" && metadata_ == none))
+      metadata_ = level_of_word(pair.value);
+    if (is_sent_ && pair.name == "level") return;
     const bool usual_key = pair.name == "level" || pair.name == sent_level_key;
     const bool heroku = begin == message_ && pair.name == "at" && pair.value == "error";
     if (!usual_key && !heroku && !names_level(pair.name) && !is_longer_level_key(pair.name)) return;
@@ -96,7 +103,9 @@ class level_pair_reader {
       found_.trailing = trailing_;
       found_.has_message |= run_ > 0 && !has_timestamp(text_.substr(0, run_));
     }
-    appended_ = trailing_ = none;
+    if (is_last && metadata_ != none) found_.metadata = metadata_;
+    appended_ = trailing_ = metadata_ = none;
+    is_sent_ = false;
     run_ = std::string_view::npos;
     count_words(text_.substr(0, to).substr(std::min(to, std::max(from, message_))));
   }
@@ -118,8 +127,10 @@ class level_pair_reader {
   std::size_t end_ = 0;                       // The offset after the previous pair.
   std::size_t run_ = std::string_view::npos;  // The offset of the current run.
   bool begins_with_pair_ = false;
-  line_level appended_ = none;  // This and `trailing_` describe the current run.
+  line_level appended_ = none;  // This and the next three members describe the current run.
   line_level trailing_ = none;
+  line_level metadata_ = none;
+  bool is_sent_ = false;  // True if `appended_` is known to be an OTLP record's severity.
   level_pairs found_;
 };
 
@@ -139,6 +150,7 @@ bool may_have_level_pair(std::string_view text) {
     if (last == 'l' && fold_ascii(text[at - 2]) == 'v') return true;
     const std::string_view key = text.substr(0, at);
     if (last == 'e' && (key.ends_with("levelname") || key.ends_with("level_name"))) return true;
+    if (last == 't' && key.ends_with(severity_text_field)) return true;
   }
   return false;
 }

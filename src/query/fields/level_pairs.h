@@ -17,6 +17,7 @@ struct level_pairs {
   line_level appended = line_level::none;  // A `level` among the last pairs, where inputs add it.
   line_level trailing = line_level::none;  // Any level among the last pairs.
   line_level inner = line_level::none;     // The first pair, if it precedes the message.
+  line_level metadata = line_level::none;  // A last pair that Loki's structured metadata may add.
   std::size_t header_bytes = std::string_view::npos;  // A header's level must end before this.
   int words = 0;             // The number of ordinary words, which stops at `message_words_min`.
   bool has_message = false;  // If false, a JSON object that follows the text is the whole message.
