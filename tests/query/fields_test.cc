@@ -233,7 +233,8 @@ TEST_CASE("The client of an access log line is the first address in its X-Forwar
        {"1.1.1.1", "1.1.1.1, 2.2.2.2, 3.3.3.3", "1.1.1.1,2.2.2.2", R"("1.1.1.1, 2.2.2.2")",
         "1.1.1.1, 2.2.2.2 3.3.3.3", "3.3.3.3 (1.1.1.1, 2.2.2.2)", "unknown, 1.1.1.1, 2.2.2.2",
         "1.1.1.1, unknown, 2.2.2.2", "1.1.1.1:5120, 2.2.2.2:80", "shop.example:443 1.1.1.1, ::1",
-        "Dec 30 12:00:01 web1 nginx: 1.1.1.1, 2.2.2.2", "12:00:01, 1.1.1.1", "a, b 1.1.1.1"}) {
+        "Dec 30 12:00:01 web1 nginx: 1.1.1.1, 2.2.2.2", "12:00:01, 1.1.1.1", "a, b 1.1.1.1",
+        "3.3.3.3 (1.1.1.1)", "1.1.1.1 (-)", R"("1.1.1.1")"}) {
     INFO(front);
     CHECK(client_of(front + rest) == "1.1.1.1");
   }
@@ -243,4 +244,6 @@ TEST_CASE("The client of an access log line is the first address in its X-Forwar
                   R"("1.1.1.1,2.2.2.2" "curl" "cc21" "shop" "10.0.2.1:80")") == "1.1.1.1");
   const auto read = [&] { return client_of("1.1.1.1, 2.2.2.2" + rest); };
   CHECK(added_formats::with_and_without(read, 4).second == "2.2.2.2");
+  const auto read_one = [&] { return client_of("2.2.2.2 (1.1.1.1)" + rest); };
+  CHECK(added_formats::with_and_without(read_one, 4).second == "(1.1.1.1)");
 }

@@ -155,9 +155,11 @@ bool list_aws_fields(std::string_view text, std::vector<head_field>& out) {
 }  // namespace
 
 std::string_view first_forwarded_address(std::string_view text, std::string_view last) {
-  if (text.find(',') == text.npos || !added_formats::corrected()) return last;
+  const bool is_enclosed = last.ends_with(')') || last.ends_with('"');
+  if ((!is_enclosed && text.find(',') == text.npos) || !added_formats::corrected()) return last;
   std::string_view address;
   std::string_view first;
+  std::string_view alone;
   for (int words = 0; !text.empty(); ++words) {
     const std::string_view front = trim_right(text, ", ");
     const bool is_listed = text.find(',', front.size()) != text.npos;
@@ -173,7 +175,10 @@ std::string_view first_forwarded_address(std::string_view text, std::string_view
       break;
     }
     if (is_listed) first = address;
+    if (alone.empty()) alone = address;
   }
+  // The header had one address, or it was missing and the peer's address precedes it.
+  if (first.empty() && is_enclosed) first = alone;
   if (first.empty()) return last;
   added_formats::note_match();
   return first;
