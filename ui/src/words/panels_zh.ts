@@ -10,5 +10,20 @@ import { lossesZh } from "./losses_zh.ts";
 import { standingZh } from "./standing_zh.ts";
 import { zh } from "./zh.ts";
 
-export const panelsZh: Record<string, string> = { ...agentsZh, ...chartsZh, ...differencesZh, ...keepZh, ...lossesZh, ...standingZh };
+export const panelsZh: Record<string, string> = {
+  ...agentsZh,
+  ...chartsZh,
+  ...differencesZh,
+  ...keepZh,
+  ...lossesZh,
+  ...standingZh,
+
+  // Menus, tabs and lists that have no file of their own.
+  "Name of this search": "为此搜索命名",
+  "Save": "保存",
+  "Saved": "已保存",
+  "Delete {name}": "删除 {name}",
+  "not firing": "未触发",
+  "First seen": "首次出现",
+};
 Object.assign(zh, panelsZh);

@@ -50,10 +50,6 @@ export const zh: Record<string, string> = {
 
   // Saved and recent searches.
   "Saved and recent searches": "已保存和最近的搜索",
-  "Name of this search": "为此搜索命名",
-  "Save": "保存",
-  "Saved": "已保存",
-  "Delete {name}": "删除 {name}",
   "Recent": "最近",
 
   // The header above the list of lines.
@@ -290,7 +286,6 @@ export const zh: Record<string, string> = {
   "Alert me": "设置告警",
   "Get notified when too many or too few lines match": "当此类日志过多或过少时通知",
   "Send to an output": "发送到输出",
-  "not firing": "未触发",
   "paused": "已暂停",
   "firing": "触发中",
   "unknown": "无法判断",
@@ -323,7 +318,6 @@ export const zh: Record<string, string> = {
   "An hour earlier": "一小时前",
   "A day earlier": "一天前",
   "A week earlier": "一周前",
-  "First seen": "首次出现",
   "1 pattern": "1 种模式",
   "{n} patterns": "{n} 种模式",
   "yesterday": "昨天",
