@@ -9,11 +9,6 @@ namespace {
 
 constexpr std::uint32_t piece_uses_min = 4;
 
-void put_step(std::string& out, std::size_t step) {
-  for (; step >= long_step; step -= long_step) out += static_cast<char>(long_step);
-  out += static_cast<char>(step);
-}
-
 }  // namespace
 
 void block_plan::make(cut_text& cut, const piece_table& pieces) {

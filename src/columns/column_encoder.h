@@ -21,9 +21,10 @@ class column_encoder {
   explicit column_encoder(packer& p, std::uint64_t seed) : packer_(p), entries_(seed) {}
 
   // Returns the encoded column, which is valid until the next call. REQUIRES: `values` is not
-  // empty, and a level column has at most 256 distinct values.
+  // empty, and a level column has at most 256 distinct values. If `prefer_typed` is true, times,
+  // numbers and IDs are stored as such even if they repeat often enough for a dictionary.
   const encoded_column& encode(const std::string& name, value_kind kind,
-                               std::span<const std::string_view> values);
+                               std::span<const std::string_view> values, bool prefer_typed = false);
 
  private:
   // Caches whether a dictionary made a high-cardinality column smaller, which is slow to test. The

@@ -8,6 +8,7 @@
 #include "columns/frame_writer.h"
 #include "columns/level_cache.h"
 #include "columns/line_cutter.h"
+#include "columns/template_plan.h"
 #include "oklog/base/assert.h"
 #include "oklog/columns/reader.h"
 
@@ -26,13 +27,21 @@ constexpr std::size_t bytes_per_step_min = 16;
 
 struct encoder::state {
   state(line_rules& r, std::uint64_t seed)
-      : rules(r), pieces(r, seed), levels(r, seed), types(streams, seed) {}
+      : rules(r),
+        pieces(r, seed),
+        levels(r, seed),
+        templates(seed),
+        variables(seed),
+        types(streams, seed) {}
 
   outcome cut_lines(std::string_view text);
   outcome refusal() const { return cutter.is_full() ? outcome::irregular : outcome::plain_text; }
   void add_columns();
   void add_optional(std::span<const optional_stream> given);
-  bool decodes_to(std::string_view frames, std::string_view text);
+  template <class Plan>
+  void begin_frames(const Plan& from, stream_content of_pieces);
+  void add_variables(const template_text& from);
+  outcome finish_frames(const block_sizes& sizes, std::string_view text, std::string& frames);
 
   line_rules& rules;
   piece_table pieces;
@@ -40,6 +49,8 @@ struct encoder::state {
   line_cutter cutter{rules, pieces, cut};
   level_cache levels;
   block_plan plan;
+  template_cutter templates;
+  template_plan variables;
   packer streams;
   column_encoder types;
   frame_writer writer{streams};
@@ -102,8 +113,34 @@ void encoder::state::add_optional(std::span<const optional_stream> given) {
   for (const optional_stream& stream : all) writer.add_optional(stream);
 }
 
-bool encoder::state::decodes_to(std::string_view frames, std::string_view text) {
-  return checker.open(frames) && checker.text(decoded, &ids) && decoded == text;
+template <class Plan>
+void encoder::state::begin_frames(const Plan& from, stream_content of_pieces) {
+  writer.begin();
+  writer.add_stream(from.piece_bytes(), of_pieces);
+  writer.add_stream(from.first_steps(), stream_content::text);
+  writer.add_stream(from.other_steps(), stream_content::text);
+}
+
+void encoder::state::add_variables(const template_text& from) {
+  for (const variable_column& c : variables.columns()) {
+    values.resize(c.count);
+    std::ranges::transform(variables.values(c), values.begin(),
+                           [&from](text_span span) { return from.view(span); });
+    const bool typed = c.type != variable_class::word;
+    writer.add_column({}, value_kind::token, c.count,
+                      &types.encode(std::string(c.key), value_kind::token, values, typed));
+  }
+}
+
+outcome encoder::state::finish_frames(const block_sizes& sizes, std::string_view text,
+                                      std::string& frames) {
+  if (!writer.finish(sizes, frames)) return outcome::too_large;
+  if (checker.open(frames) && checker.text(decoded, &ids) && decoded == text) {
+    return outcome::encoded;
+  }
+  frames.clear();
+  ids.clear();
+  return outcome::mismatch;
 }
 
 encoder::encoder(line_rules& rules, std::uint64_t seed)
@@ -118,18 +155,26 @@ outcome encoder::encode(std::string_view text, std::string& frames,
   s.ids.clear();
   if (text.size() > raw_bytes_max) return outcome::too_large;
   if (const outcome cut = s.cut_lines(text); cut != outcome::encoded) return cut;
-  s.writer.begin();
-  s.writer.add_stream(s.plan.piece_bytes(), stream_content::text);
-  s.writer.add_stream(s.plan.first_steps(), stream_content::text);
-  s.writer.add_stream(s.plan.other_steps(), stream_content::text);
+  s.begin_frames(s.plan, stream_content::text);
   s.add_columns();
   s.add_optional(optional);
   const block_sizes sizes{s.rules.version(), text.size(), s.cut.lines.size(), s.plan.pieces()};
-  if (!s.writer.finish(sizes, frames)) return outcome::too_large;
-  if (s.decodes_to(frames, text)) return outcome::encoded;
+  return s.finish_frames(sizes, text, frames);
+}
+
+outcome encoder::encode_templates(std::string_view text, std::string& frames) {
+  ASSERT(text.ends_with('\n'), "the text consists of whole lines");
+  state& s = *state_;
   frames.clear();
   s.ids.clear();
-  return outcome::mismatch;
+  if (text.size() > raw_bytes_max) return outcome::too_large;
+  const template_text& cut = s.templates.cut(text);
+  if (cut.lines.size() > lines_max || !s.variables.make(cut)) return outcome::too_large;
+  if (s.variables.piece_bytes().size() > text.size() / 2) return outcome::irregular;
+  s.begin_frames(s.variables, stream_content::templates);
+  s.add_variables(cut);
+  const block_sizes sizes{template_rules, text.size(), cut.lines.size(), s.variables.pieces()};
+  return s.finish_frames(sizes, text, frames);
 }
 
 const std::vector<text_span>& encoder::ids() const {

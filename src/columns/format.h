@@ -61,6 +61,11 @@ inline constexpr auto powers_of_ten = [] {
   return powers;
 }();
 
+inline void put_step(std::string& out, std::size_t step) {
+  for (; step >= long_step; step -= long_step) out += static_cast<char>(long_step);
+  out += static_cast<char>(step);
+}
+
 inline bool has_line_feed(std::string_view text) {
   return text.find('\n') != text.npos;
 }

@@ -36,9 +36,10 @@ std::size_t packer::compress(std::string_view raw, stream_content content) {
   };
   ZSTD_CCtx* const c = context_.get();
   checked(ZSTD_CCtx_reset(c, ZSTD_reset_session_and_parameters));
-  checked(ZSTD_CCtx_setParameter(c, ZSTD_c_compressionLevel, 1));
+  const int level = content == stream_content::templates ? 5 : 1;
+  checked(ZSTD_CCtx_setParameter(c, ZSTD_c_compressionLevel, level));
   checked(ZSTD_CCtx_setParameter(c, ZSTD_c_contentSizeFlag, 0));
-  if (content != stream_content::text) {
+  if (content == stream_content::numbers || content == stream_content::ids) {
     checked(ZSTD_CCtx_setParameter(c, ZSTD_c_hashLog, content == stream_content::ids ? 15 : 10));
     checked(ZSTD_CCtx_setParameter(c, ZSTD_c_minMatch, 7));
   }

@@ -11,8 +11,9 @@ struct ZSTD_CCtx_s;
 namespace oklog::columns {
 
 // For `numbers`, the compressor does not search for long repeats, because they are rare. `ids` are
-// random, but they repeat across the lines of one request or user.
-enum class stream_content : std::uint8_t { text, numbers, ids };
+// random, but they repeat across the lines of one request or user. `templates` are a small part
+// of the text but a large part of the output, so they justify a higher compression level.
+enum class stream_content : std::uint8_t { text, numbers, ids, templates };
 
 class packer {
  public:

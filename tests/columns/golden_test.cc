@@ -6,6 +6,7 @@
 
 #include "columns/encoded.h"
 #include "columns/frames.h"
+#include "columns/free_text.h"
 #include "columns/lines.h"
 
 using namespace oklog;
@@ -13,7 +14,7 @@ using namespace oklog::test;
 
 namespace {
 
-constexpr std::array golden_names{"types", "formats", "steps", "optional"};
+constexpr std::array golden_names{"types", "formats", "steps", "optional", "templates"};
 
 std::string golden_path(const std::string& name, const char* ending) {
   return std::string(OKLOG_SOURCE_DIR) + "/tests/data/golden/columns-v1-" + name + ending;
@@ -46,6 +47,7 @@ std::string golden_text(std::string_view name) {
              static_cast<char>('a' + i % 300 % 26) + (i % 2 == 0 ? "=" : "=x");
     });
   }
+  if (name == "templates") return free_text(1, 12'000);
   if (name == "optional") return maker.text(line_style::logfmt, 2000);
   std::string text;
   for (const line_style style : {line_style::access, line_style::syslog, line_style::nested_json,
@@ -91,6 +93,7 @@ TEST_CASE("golden: version 1 frames decode to their original text and fields") {
     CHECK((thorough_reader().read(frames).value() == text));
     columns::reader block;
     REQUIRE(block.open(frames));
+    CHECK((block.rules() == columns::template_rules) == (std::string_view(name) == "templates"));
     if (!is_valid_for("status", block.rules())) continue;
     const std::vector<std::string> fields{"level", "status", "host", "tags", "took", "m", "bytes"};
     CHECK(field_comparison().difference(block, text, fields).empty());
@@ -115,8 +118,14 @@ TEST_CASE("golden: missing golden files are generated", "[.golden]") {
     const std::string base(name);
     if (std::ifstream(golden_path(base, ".okco"))) continue;
     const std::string text = golden_text(name);
-    const encoded e(text, std::span(unknown).first(name == "optional" ? 2 : 0));
-    REQUIRE(std::ofstream(golden_path(base, ".okco"), std::ios::binary) << e.frames);
+    column_rules rules;
+    columns::encoder encoder(rules, 1);
+    std::string frames;
+    const auto optional = std::span(unknown).first(name == "optional" ? 2 : 0);
+    REQUIRE((name == "templates"
+                 ? encoder.encode_templates(text, frames)
+                 : encoder.encode(text, frames, optional)) == columns::outcome::encoded);
+    REQUIRE(std::ofstream(golden_path(base, ".okco"), std::ios::binary) << frames);
     REQUIRE(std::ofstream(golden_path(base, ".txt"), std::ios::binary) << text);
   }
 }

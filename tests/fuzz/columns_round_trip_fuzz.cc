@@ -1,5 +1,6 @@
 // Encodes the input lines as columns, repeating each line four times so that none is rare. Every
 // byte must round-trip, and each field must have the same value in the columns as in the text.
+// The same lines are also encoded as templates.
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -21,7 +22,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 
   column_rules rules;
   std::string frames;
-  const columns::outcome outcome = columns::encoder(rules, size).encode(text, frames);
+  columns::encoder encoder(rules, size);
+  ASSERT(encoder.encode_templates(text, frames) != columns::outcome::mismatch,
+         "the templates decode to the text");
+  const columns::outcome outcome = encoder.encode(text, frames);
   ASSERT(outcome != columns::outcome::mismatch, "the columns decode to the text");
   if (outcome != columns::outcome::encoded) return 0;
 
