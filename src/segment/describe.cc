@@ -8,6 +8,8 @@
 
 #include "oklog/base/log.h"
 #include "oklog/base/time.h"
+#include "oklog/columns/encoder.h"
+#include "oklog/columns/reader.h"
 #include "oklog/segment/file_header.h"
 #include "oklog/segment/ingest_segment.h"
 #include "oklog/segment/store_segment.h"
@@ -129,19 +131,31 @@ result<segment_description> describe_ingest(env::filesystem& fs, const std::stri
   return d;
 }
 
-// The numbers of the columnar blocks, from 1: "1-30 32".
-std::string columnar_ranges(const std::vector<store_block>& blocks) {
+// The numbers of the blocks for which `is_listed` is true, from 1: "1-30 32".
+template <class Test>
+std::string block_ranges(const std::vector<store_block>& blocks, const Test& is_listed) {
   std::vector<std::string> ranges;
   for (std::size_t i = 0; i < blocks.size(); ++i) {
-    if (!blocks[i].header.columnar) continue;
+    if (!is_listed(i)) continue;
     const std::size_t first = i;
-    while (i + 1 < blocks.size() && blocks[i + 1].header.columnar) ++i;
+    while (i + 1 < blocks.size() && is_listed(i + 1)) ++i;
     ranges.push_back(std::to_string(first + 1) + (i > first ? "-" + std::to_string(i + 1) : ""));
   }
-  return listed(ranges);
+  return ranges.empty() ? "" : "blocks " + listed(ranges);
 }
 
-void describe_columns(const store_footer& f, std::string& out) {
+// Reads the block, because the footer does not record this. Damage is left for -verify to report.
+bool holds_templates(const block_ref& ref) {
+  if (!ref.columnar) return false;
+  std::string buffer;
+  const result<std::string_view> bytes = read_block(ref, buffer);
+  columns::reader reader;
+  return bytes && reader.open(bytes->substr(ref.header_frame_bytes)) &&
+         reader.rules() == columns::template_rules;
+}
+
+void describe_columns(const store_segment& s, std::string& out) {
+  const store_footer& f = s.footer;
   std::uint64_t raw_bytes = 0;
   std::uint64_t bytes = 0;
   for (const store_block& b : f.blocks) {
@@ -150,8 +164,12 @@ void describe_columns(const store_footer& f, std::string& out) {
     bytes += b.header.bytes();
   }
   if (bytes == 0) return line(out, "columns", "none: all blocks are text");
-  line(out, "columns", "blocks " + columnar_ranges(f.blocks));
+  line(out, "columns",
+       block_ranges(f.blocks, [&](std::size_t i) { return f.blocks[i].header.columnar; }));
   line(out, "", std::to_string(bytes) + " bytes, " + share(bytes, raw_bytes) + " of their text");
+  const std::string templates =
+      block_ranges(f.blocks, [&](std::size_t i) { return holds_templates(s.block(i)); });
+  if (!templates.empty()) line(out, "templates", templates);
 }
 
 // What they take and how full they are: a block that lacks a text of n bytes lets it pass with a
@@ -208,7 +226,7 @@ result<segment_description> describe_store(env::filesystem& fs, const std::strin
   d.topics = f.topics;
   totals(d.text, d.totals);
   if (f.by_service) line(d.text, "order", "by service: blocks overlap in time");
-  describe_columns(f, d.text);
+  describe_columns(s, d.text);
   line(d.text, "topics", listed(f.topics));
   line(d.text, "digest", to_hex(f.digest.sum));
   TRY_LET(const auto streams, streams_of(s));

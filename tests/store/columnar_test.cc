@@ -2,10 +2,14 @@
 #include <fstream>
 #include <sstream>
 
+#include "columns/format.h"
+#include "columns/free_text.h"
+#include "columns/open_block.h"
 #include "oklog/base/prng.h"
 #include "oklog/segment/describe.h"
 #include "oklog/segment/rebuild.h"
 #include "oklog/store/column_saving.h"
+#include "oklog/store/segment_rewrite.h"
 #include "oklog/store/select.h"
 #include "store/store_world.h"
 #include "store/write/column_maker.h"
@@ -45,6 +49,23 @@ plain_records prose(std::uint64_t seq, std::size_t count, const std::string& top
   return all;
 }
 
+// Returns lines without fields that suit templates, of about 90 bytes each.
+plain_records sentences(std::uint64_t seq, std::size_t count, std::uint64_t stream = 7) {
+  plain_records all = requests(seq, count, "api", stream);
+  line_maker maker(seq);
+  prng random(seq);
+  for (plain_record& r : all) r.text = free_text_line(maker, random);
+  return all;
+}
+
+// Returns 'C' for a block of fields, 'T' for a template block and 't' for a text block.
+char form_of(const block_ref& block) {
+  if (!block.columnar) return 't';
+  columnar_details details;
+  REQUIRE(load_block(block, &details));
+  return details.rules == columns::template_rules ? 'T' : 'C';
+}
+
 plain_records joined(plain_records a, const plain_records& b) {
   a.insert(a.end(), b.begin(), b.end());
   return a;
@@ -74,10 +95,10 @@ struct columnar_store : own_disk, store_world {
     std::erase_if(all, [&](const block_ref& b) { return b.topic != topic; });
     return all;
   }
-  // Returns 'C' for each columnar block and 't' for each text block.
+  // Returns the result of form_of() for each block.
   std::string forms(const std::string& topic = "api") {
     std::string letters;
-    for (const block_ref& b : blocks(topic)) letters += b.columnar ? 'C' : 't';
+    for (const block_ref& b : blocks(topic)) letters += form_of(b);
     return letters;
   }
   selection select(const parameters& asked) {
@@ -86,6 +107,13 @@ struct columnar_store : own_disk, store_world {
     const auto q = parse_query(all, clock.now());
     REQUIRE(q);
     return select_blocks(*q, needed::of(*q->match), log().live());
+  }
+};
+
+struct template_store : columnar_store {
+  template_store() { log().write_templates(true); }
+  bool has_only(char form) {
+    return !forms().empty() && forms().find_first_not_of(form) == std::string::npos;
   }
 };
 
@@ -327,6 +355,117 @@ TEST_CASE(
   CHECK(static_cast<double>(estimate.saved_bytes) ==
         Approx(text.log().bytes() - columns.log().bytes()).epsilon(0.15));
   CHECK(estimate_column_saving(columns.log().live(), 1).saved_bytes == 0);
+}
+
+TEST_CASE("templates: free text is stored as templates only if they are allowed", "[store]") {
+  const plain_records all = joined(sentences(1, 20'000), requests(30'000, 3000, "json"));
+  template_store with;
+  columnar_store without;
+  with.take(all);
+  without.take(all);
+  CHECK(with.forms() == "TT");
+  CHECK(with.forms("json") == "C");
+  CHECK(without.forms().find_first_not_of('t') == std::string::npos);
+  CHECK(with.log().bytes() < without.log().bytes() * 85 / 100);
+  CHECK(with.contents() == sorted(all));
+  with.verify_segments();
+  const auto described = describe_segment(with.disk, with.log().live().front()->file->path, true);
+  CHECK_THAT(described.value().text, Catch::Contains("templates   blocks 1-2\n"));
+}
+
+TEST_CASE("templates: lines remain text if templates save too little", "[store]") {
+  plain_records all = sentences(1, 3000);
+  for (plain_record& r : all) r.text = "token x" + trace_of(r.id.lo);
+  template_store store;
+  store.take(all);
+  CHECK(store.has_only('t'));
+  CHECK(store.contents() == all);
+}
+
+TEST_CASE("templates: a source that begins to log JSON gets field columns at once", "[store]") {
+  template_store store;
+  store.take(sentences(1, 3000));
+  store.take(requests(4000, 3000));
+  store.take(sentences(8000, 3000));
+  CHECK(store.forms() == "TCT");
+}
+
+TEST_CASE("L4: a stack trace does not prevent other lines from becoming templates", "[store]") {
+  plain_records all = sentences(1, 6000);
+  for (std::size_t i = 0; i < all.size(); i += 500) all[i].text += "\n  at main";
+  template_store store;
+  store.log().write_by_service(true);
+  store.take(all);
+  CHECK(std::ranges::is_permutation(store.forms(), std::string("Tt")));
+  store.verify_segments();
+}
+
+TEST_CASE("templates: compaction copies full template blocks while they are allowed", "[store]") {
+  template_store store;
+  plain_records all = sentences(1, 30'000);
+  store.take(all);
+  const auto take_more = [&](const plain_records& more) {
+    store.take(more);
+    all = sorted(joined(all, more));
+    store.clock.pass(3h);
+  };
+  take_more(sentences(30'001, 30'000));
+  CHECK(store.compact().value().copied_blocks == 4);
+  take_more(sentences(9000, 3000, 5));
+  store.settle();
+  CHECK(store.has_only('T'));
+  CHECK(store.contents() == all);
+  store.verify_segments();
+
+  store.log().write_templates(false);
+  store.turn(GENERATE(false, true));
+  take_more(sentences(60'001, 60'000));
+  store.settle();
+  CHECK(store.has_only('t'));
+  CHECK(store.contents() == all);
+  store.verify_segments();
+}
+
+TEST_CASE("templates: a text file without fields is converted after a backlog", "[store]") {
+  template_store store;
+  std::vector<consume_input> inputs;
+  inputs.push_back({{"ingester", "waited"}, ingest_bytes(sentences(1, 9000), 0, 1900)});
+  consume_job job =
+      store.log().begin_consume(std::move(inputs), {{store.log().store_id()}, 1}, true);
+  job.run();
+  REQUIRE(store.log().end_consume(std::move(job)));
+  CHECK(store.has_only('t'));
+  store.settle();
+  CHECK(store.forms() == "T");
+}
+
+TEST_CASE("E9: an erasure removes a line's template from a template block", "[store]") {
+  plain_records all = sentences(1, 3000);
+  all[100].text = "the password is swordfish";
+  template_store store;
+  store.take(all);
+  const segment_ptr from = store.log().live().front();
+  const erased_records listed({key_of(record_view{all[100].id, all[100].topic, all[100].text})});
+  all.erase(all.begin() + 100);
+  REQUIRE(store.disk.make_dirs("/new"));
+  const segment_ptr made = write_without(store.disk, {"/new", new_store_id}, from,
+                                         find_erased_holding(*from, listed).value())
+                               .value();
+  CHECK(verify_store_segment(*made));
+  REQUIRE(made->footer.blocks.size() == 1);
+  CHECK(form_of(made->block(0)) == 'T');
+  std::string text;
+  for (const plain_record& r : all) text.append(r.text).append("\n");
+  CHECK((load_block(made->block(0)).value().text() == text));
+  const auto has_secret = [](const store_segment& file) {
+    std::string buffer;
+    const block_ref ref = file.block(0);
+    columns::open_block block;
+    REQUIRE(block.open(read_block(ref, buffer).value().substr(ref.header_frame_bytes)));
+    return block.stream(columns::pieces_stream).value().find("swordfish") != std::string::npos;
+  };
+  CHECK(has_secret(*from));
+  CHECK_FALSE(has_secret(*made));
 }
 
 // The hidden test below wrote this file once, and it must remain readable permanently.

@@ -12,6 +12,9 @@ constexpr std::size_t columnar_bytes_min = std::size_t{32} * 1024;
 // amount, up to `skipped_doublings_max` times.
 constexpr std::uint64_t skipped_bytes = std::uint64_t{16} * 1024 * 1024;
 constexpr unsigned skipped_doublings_max = 2;
+// Templates cost more CPU time than text and do not speed up queries on fields, so they are used
+// only if their size is at most this fraction of the size of the compressed text.
+constexpr double template_share_max = 0.9;
 constexpr unsigned uncompared_blocks_max = 16;
 constexpr std::size_t remembered_sources_max = 4096;
 constexpr std::uint32_t guessed_from_lines = 16;
@@ -30,10 +33,16 @@ column_maker::history& column_maker::history_of(std::string_view source) {
   return sources_[std::string(source)];
 }
 
+bool column_maker::is_worth_trying(std::string_view source) {
+  const history& past = history_of(source);
+  return past.fields.skipped_left == 0 || (templates_ && past.templates.skipped_left == 0);
+}
+
 bool column_maker::wants(const batch& records, std::string_view source) {
-  history& past = history_of(source.empty() ? records.topics().front() : source);
-  if (past.skipped_left > 0 || !can_be_columns(records)) return false;
-  return past.columnar || encode(records, past);
+  if (source.empty()) source = records.topics().front();
+  if (!is_worth_trying(source) || !can_be_columns(records)) return false;
+  history& past = history_of(source);
+  return past.fields.columnar || (templates_ && past.templates.columnar) || encode(records, past);
 }
 
 std::optional<encoded_block> column_maker::make(const batch& records, std::string_view source) {
@@ -44,12 +53,29 @@ std::optional<encoded_block> column_maker::make(const batch& records, std::strin
   return encode_columnar_block(frames_, records);
 }
 
+// Merges copy template blocks unchanged, so fields are retried as soon as a source begins to have
+// them, for example after a plain-text startup message.
 bool column_maker::encode(const batch& records, history& past) {
-  const columns::outcome outcome = encoder_.encode(records.text(), frames_);
+  const bool has_fields = templates_ && !past.fields.columnar && finds_fields(records);
+  const bool gained_fields = !std::exchange(past.had_fields, has_fields) && has_fields;
+  if (!templates_ || past.fields.skipped_left == 0 || gained_fields) {
+    if (accept(encoder_.encode(records.text(), frames_), records, 1, past.fields)) return true;
+  }
+  if (!templates_) return false;
+  const columns::outcome outcome = encoder_.encode_templates(records.text(), frames_);
+  if (!accept(outcome, records, template_share_max, past.templates)) return false;
+  past.fields.skip(records.bytes());
+  return true;
+}
+
+// Returns true if `frames_` should be stored, and decides when to try this encoding again.
+bool column_maker::accept(columns::outcome outcome, const batch& records, double share_max,
+                          attempts& past) {
   if (outcome == columns::outcome::mismatch) ++counts_.mismatches;
   const bool encoded = outcome == columns::outcome::encoded;
-  if (encoded && is_smaller_than_text(records, past)) {
+  if (encoded && is_smaller_than_text(records, share_max, past)) {
     past.columnar = true;
+    past.skipped_left = 0;
     past.refusals = 0;
     return true;
   }
@@ -66,7 +92,8 @@ bool column_maker::encode(const batch& records, history& past) {
 
 // Compressing the text to compare sizes takes as long as building the columns, so the last result
 // is reused for several blocks unless the columns' compression ratio gets worse.
-bool column_maker::is_smaller_than_text(const batch& records, history& past) const {
+bool column_maker::is_smaller_than_text(const batch& records, double share_max,
+                                        attempts& past) const {
   const auto share = [&records](std::size_t bytes) {
     return static_cast<double>(bytes) / static_cast<double>(records.bytes());
   };
@@ -74,14 +101,15 @@ bool column_maker::is_smaller_than_text(const batch& records, history& past) con
   if (own < past.accepted_share && ++past.uncompared < uncompared_blocks_max) return true;
   const double text =
       share(encode_block(records, block_compression_level, {}).header.text_frame_bytes);
-  past.accepted_share = std::min(own * 1.1, text * 0.9);
+  past.accepted_share = std::min(own * 1.1, text * share_max * 0.9);
   past.uncompared = 0;
-  return own < text;
+  return own < text * share_max;
 }
 
 void column_maker::note_text(std::string_view source, std::size_t bytes) {
-  std::uint64_t& left = history_of(source).skipped_left;
-  left -= std::min<std::uint64_t>(left, bytes);
+  history& past = history_of(source);
+  past.fields.skip(bytes);
+  past.templates.skip(bytes);
 }
 
 bool column_maker::finds_fields(const batch& records) {

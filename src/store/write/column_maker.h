@@ -1,8 +1,10 @@
-// Decides for each source (a topic or a service within it) whether to store its records as columnar
-// blocks, and builds those blocks. It remembers the sources for which this failed, so that plain
-// text costs almost nothing. Its methods are blocking, and only one job may use it at a time.
+// Decides for each source (a topic or a service within it) whether to store its records as fields,
+// as templates or as text, in that order of preference, and builds the columnar blocks. It
+// remembers which encodings failed for each source, so that retrying them costs almost nothing. Its
+// methods are blocking, and only one job may use it at a time.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <optional>
@@ -26,9 +28,10 @@ class column_maker {
 
   // Sets whether free text may be stored as templates and variables (-store.columns=all).
   void allow_templates(bool yes) { templates_ = yes; }
+  bool allows_templates() const { return templates_; }
 
   // Returns true if the source's next records should be collected for make().
-  bool is_worth_trying(std::string_view source) { return history_of(source).skipped_left == 0; }
+  bool is_worth_trying(std::string_view source);
   // Returns true if a text block's records should be collected for make() instead of being copied.
   // Here and in make(), an empty `source` means the records' topic.
   bool wants(const batch& records, std::string_view source = {});
@@ -40,21 +43,32 @@ class column_maker {
   void note_text(std::string_view source, std::size_t bytes);
   // Guesses whether most records have fields, by sampling a few that contain no line feed.
   bool finds_fields(const batch& records);
+  // Guesses whether one of the allowed encodings suits the records that contain no line feed.
+  bool may_suit(const batch& records) { return templates_ || finds_fields(records); }
 
   column_counts take_counts();
 
  private:
-  struct history {
-    bool columnar = false;           // True if the source's last block was columnar.
+  // Describes the recent attempts to use one encoding for one source.
+  struct attempts {
+    bool columnar = false;           // True if the last block was accepted in this encoding.
     std::uint64_t skipped_left = 0;  // The number of bytes to skip before trying columns again.
     unsigned refusals = 0;           // The number of consecutive failed attempts.
     double accepted_share = 0;  // Columns below this fraction of the text size skip the comparison.
     unsigned uncompared = 0;    // The number of blocks since the last size comparison.
+
+    void skip(std::size_t bytes) { skipped_left -= std::min<std::uint64_t>(skipped_left, bytes); }
+  };
+  struct history {
+    attempts fields;
+    attempts templates;
+    bool had_fields = false;  // The result of finds_fields() when fields last were not in use.
   };
 
   history& history_of(std::string_view source);
   bool encode(const batch& records, history& past);
-  bool is_smaller_than_text(const batch& records, history& past) const;
+  bool accept(columns::outcome outcome, const batch& records, double share_max, attempts& past);
+  bool is_smaller_than_text(const batch& records, double share_max, attempts& past) const;
 
   column_rules rules_;
   columns::encoder encoder_;

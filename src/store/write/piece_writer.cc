@@ -110,7 +110,12 @@ bool piece_writer::keeps_form(const decoded_block& block,
                               const std::optional<std::string>& source) {
   const block_header& header = block.encoded.header;
   if (header.packed_ids && !sorter_) return false;  // nothing of that format may stay (L3)
-  if (header.columnar) return maker_ != nullptr && block.details.rules == field_rules;
+  if (header.columnar && maker_ == nullptr) return false;
+  if (header.columnar) {
+    // Blocks with older field rules are encoded again, which gives them current levels.
+    const std::uint32_t rules = block.details.rules;
+    return rules == columns::template_rules ? maker_->allows_templates() : rules == field_rules;
+  }
   if (sorter_ && !block.records.lengths().empty()) return header.packed_ids;  // L4
   return maker_ == nullptr || !source || !maker_->wants(block.records, *source);
 }

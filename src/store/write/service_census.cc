@@ -17,7 +17,7 @@ void service_census::add_stream(std::string_view topic, std::uint64_t stream) {
 }
 
 void service_census::add_lines(const batch& records) {
-  sorts_ = sorts_ || (!records.lengths().empty() && maker_->finds_fields(records));
+  sorts_ = sorts_ || (!records.lengths().empty() && maker_->may_suit(records));
 }
 
 // Decodes at most one block with multi-line records per topic, to avoid decoding all text twice.

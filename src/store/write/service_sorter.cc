@@ -91,7 +91,7 @@ result<> service_sorter::drain(const block_sink& write) {
     }
   }
   TRY(write_shared(structured, true, write));
-  TRY(write_shared(plain, false, write));
+  TRY(write_shared(plain, maker_->allows_templates(), write));
   TRY(write_shared(traces, false, write));
   *this = service_sorter(own_bytes_, *labels_, *maker_);
   return {};

@@ -135,7 +135,8 @@ result<bool> topic_merge::can_copy_by_service(const topic_block& at,
 result<bool> topic_merge::copy(const topic_block& at, decoded_block& l) {
   // What somebody has asked about it goes with it.
   file_texts* const texts = at.segment->file->texts.get();
-  if (texts != nullptr && !l.encoded.header.columnar) {
+  const bool has_fields = l.encoded.header.columnar && l.details.rules != columns::template_rules;
+  if (texts != nullptr && !has_fields) {
     const std::string values = texts->find_values(at.block->offset);
     if (!values.empty()) set_values(l.encoded, values);
   }

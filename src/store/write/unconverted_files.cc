@@ -27,7 +27,7 @@ bool gains_from_conversion(const store_segment& file, column_maker& maker,
   for (std::size_t i = 0; i < footer.blocks.size(); i += footer.blocks.size() / samples_max + 1) {
     const result<batch> records = load_block(file.block(i));
     if (!records) return false;
-    if (maker.finds_fields(*records) && maker.wants(*records)) return true;
+    if (maker.may_suit(*records) && maker.wants(*records)) return true;
     census.add_lines(*records);
   }
   if (sorts_in == nullptr) return false;
