@@ -45,7 +45,7 @@ std::span<const path_type* const> access_path_types() {
   static constexpr const path_type* in_order[] = {
       &table_without_ids_path, &metric_samples_path,     &cached_patterns_path,
       &copy_block_path,        &check_labels_path,       &probe_columns_path,
-      &count_streams_path,     &count_values_path,       &aggregate_columns_path,
+      &count_streams_path,     &aggregate_columns_path,  &count_values_path,
       &column_patterns_path,   &table_from_columns_path, &selected_rows_path,
       &check_statistics_path,  &count_text_path,         &row_scan_path};
   return in_order;

@@ -185,7 +185,8 @@ result<block_summary> summarize(encoded_block& block, const batch& records) {
   block_census census(readers);
   if (block.header.columnar) {
     TRY(readers.block.open(std::string_view(block.bytes).substr(block.header.header_frame_bytes)));
-    if (readers.block.rules() != field_rules) return block_summary();
+  }
+  if (block.header.columnar && readers.block.rules() == field_rules) {
     TRY(census.add_columns());
   } else {
     census.add_text(block, records);

@@ -16,8 +16,8 @@ inline bool is_summarized(std::string_view name) {
 // Summaries list a block's streams under this empty name, each encoded as a u64.
 inline constexpr std::string_view summary_of_streams;
 
-// Summarizes `block`, whose records are `records`, and adds a levels column if it is a text block.
-// Fails if the block's columns cannot be read.
+// Summarizes `block`, whose records are `records`, and adds a levels column to the header of a text
+// or template block. Fails if the block's columns cannot be read.
 result<block_summary> summarize(encoded_block& block, const batch& records);
 
 }  // namespace oklog

@@ -1,6 +1,7 @@
 #include "store/scan/columns/columnar_block.h"
 
 #include "oklog/query/fields.h"
+#include "store/scan/series/block_levels.h"
 
 namespace oklog {
 
@@ -17,6 +18,16 @@ result<columns::reader*> columnar_block::open() {
 result<columns::reader*> columnar_block::open_fields() {
   TRY_LET(columns::reader* const reader, open());
   return is_valid_for("", reader->rules()) ? reader : nullptr;
+}
+
+result<> columnar_block::read_header_levels(std::vector<line_level>& out) {
+  std::string buffer;
+  TRY_LET(const std::string_view head, read_header_frame(*ref_, buffer));
+  bytes_read_ += head.size();
+  TRY(read_block_header(head, ref_->offset));
+  TRY_LET(const std::optional<bool> complete, read_stored_levels(head, ref_->records, out));
+  out.resize(complete.value_or(false) ? ref_->records : 0);
+  return {};
 }
 
 result<> columnar_block::read(std::size_t offset, std::span<char> out) {

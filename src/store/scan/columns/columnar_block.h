@@ -4,8 +4,10 @@
 #include <cstdint>
 #include <span>
 #include <utility>
+#include <vector>
 
 #include "oklog/columns/reader.h"
+#include "oklog/query/level.h"
 #include "oklog/segment/block_ref.h"
 
 namespace oklog {
@@ -25,6 +27,9 @@ class columnar_block final : private columns::byte_source {
   result<columns::reader*> open();
   // Like open(), but returns null if the columns are valid for no field (see is_valid_for()).
   result<columns::reader*> open_fields();
+  // Reads the levels in a template block's header. Leaves `out` empty if the header has none, or if
+  // a line without a level may still have a field of that name.
+  result<> read_header_levels(std::vector<line_level>& out);
 
   std::uint64_t take_bytes_read() { return std::exchange(bytes_read_, 0); }
 

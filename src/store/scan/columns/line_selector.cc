@@ -49,10 +49,11 @@ bool has_columns_for(const field_condition* condition, const label_set* labels) 
 }
 
 test_bits tests_needing_text(const search_filter& search, const search_state& known,
-                             const label_set* labels) {
+                             const label_set* labels, test_bits untestable) {
   test_bits tests = 0;
   for (std::size_t i = 0; i < search.size(); ++i) {
-    if (!known.decides(i) && !has_columns_for(search.condition(i), labels))
+    if (known.decides(i)) continue;
+    if ((untestable >> i & 1) != 0 || !has_columns_for(search.condition(i), labels))
       tests |= test_bits{1} << i;
   }
   return tests;
@@ -71,6 +72,7 @@ result<line_selection> line_selector::select(columnar_block& block, const block_
   const where_clause& where = q.where;
   verdicts_.resize(ref.records);
   std::memset(verdicts_.data(), static_cast<int>(line_verdict::yes), verdicts_.size());
+  levels_.clear();
   choose_runs(runs, choice);
   for (const erased_line& line : erased) verdicts_[line.number] = line_verdict::no;
   if (!ids.holds(ref.min) || !ids.holds(ref.max)) keep_range(runs, ids);
@@ -154,6 +156,33 @@ std::array<line_verdict, 3> line_selector::verdicts_for(const field_condition& c
           negated ? line_verdict::no : line_verdict::yes};
 }
 
+// A template block has no columns for fields, but its header may have the level of each line.
+result<bool> line_selector::can_test(columnar_block& block, const field_condition& condition) {
+  TRY_LET(const columns::reader* const reader, block.open_fields());
+  if (reader != nullptr || !condition.name().is_level()) return reader != nullptr;
+  if (levels_.empty()) {
+    TRY(block.read_header_levels(levels_));
+  }
+  return !levels_.empty();
+}
+
+// REQUIRES: can_test() has accepted the condition.
+result<std::span<const field_fit>> line_selector::fits_of(columnar_block& block,
+                                                          const field_condition& condition,
+                                                          bool absence_matters) {
+  TRY_LET(columns::reader* const reader, block.open_fields());
+  if (reader != nullptr) return conditions_.test(*reader, condition, absence_matters);
+  std::array<field_fit, line_levels> by_level{field_fit::absent};
+  for (std::size_t i = 1; i < line_levels; ++i) {
+    const bool fits = condition.fits(name(static_cast<line_level>(i)));
+    by_level[i] = fits ? field_fit::fits : field_fit::other;
+  }
+  level_fits_.resize(levels_.size());
+  std::ranges::transform(levels_, level_fits_.begin(),
+                         [&](line_level l) { return by_level[static_cast<std::size_t>(l)]; });
+  return std::span<const field_fit>(level_fits_);
+}
+
 // Returns false if some lines can only be tested on their text.
 result<bool> line_selector::keep_meeting(columnar_block& block, const where_clause& where,
                                          std::size_t number) {
@@ -176,9 +205,9 @@ result<bool> line_selector::keep_meeting(columnar_block& block, const where_clau
     some.by_fit = at->second;
   }
   if (!any) return all_tested;
-  TRY_LET(columns::reader* const reader, block.open_fields());
-  if (reader == nullptr) return false;
-  TRY_LET(const auto fits, conditions_.test(*reader, condition, absence_matters));
+  TRY_LET(const bool testable, can_test(block, condition));
+  if (!testable) return false;
+  TRY_LET(const auto fits, fits_of(block, condition, absence_matters));
   for (const open_lines& some : open_) {
     apply_fits(std::span(verdicts_).subspan(some.begin, some.end - some.begin), &fits[some.begin],
                some.by_fit);
@@ -239,30 +268,37 @@ result<test_bits> line_selector::judge_texts(columnar_block& block, const search
   return decided;
 }
 
+result<> line_selector::find_untestable(columnar_block& block, const search_filter& search) {
+  untestable_ = 0;
+  for (std::size_t test = 0; test < search.size(); ++test) {
+    const auto asks = [&](const open_lines& l) { return l.searched && !l.tests.decides(test); };
+    if (search.condition(test) == nullptr || std::ranges::none_of(open_, asks)) continue;
+    TRY_LET(const bool testable, can_test(block, *search.condition(test)));
+    if (!testable) untestable_ |= test_bits{1} << test;
+  }
+  return {};
+}
+
 // Returns false if some lines can only be tested on their text. Tests that need the text count as
 // unknown, so the columns may still rule lines out.
 result<bool> line_selector::keep_searched(columnar_block& block, const search_filter& search) {
   for (open_lines& some : open_) some.searched = search.holds(some.tests) == truth::unknown;
   TRY_LET(const test_bits decided, judge_texts(block, search));
+  TRY(find_untestable(block, search));
   test_bits judged = 0;
-  bool asks_fields = false;
   for (std::size_t test = 0; test < search.size(); ++test) {
     if (!by_words_[test].empty()) judged |= test_bits{1} << test;
-    asks_fields = asks_fields || search.condition(test) != nullptr;
   }
   bool all_tested = true;
   bool pays = false;
   for (const open_lines& some : open_) {
     if (!some.searched) continue;
-    const test_bits skipped = tests_needing_text(search, some.tests, some.labels) & ~decided;
+    const test_bits skipped =
+        tests_needing_text(search, some.tests, some.labels, untestable_) & ~decided;
     all_tested = all_tested && skipped == 0;
     pays = pays || skipped == 0 || search.can_fail(some.tests, skipped & ~judged);
   }
   if (!pays) return all_tested;
-  if (asks_fields) {
-    TRY_LET(const columns::reader* const reader, block.open_fields());
-    if (reader == nullptr) return false;
-  }
   std::vector<line_verdict> found;
   TRY(judge(block, search, search.root(), found));
   for (const open_lines& some : open_) {
@@ -303,15 +339,14 @@ result<> line_selector::judge_test(columnar_block& block, const search_filter& s
       if ((some.tests.met >> test & 1) == 0) std::ranges::fill(lines, line_verdict::no);
     } else if (!by_words_[test].empty()) {
       std::copy_n(&by_words_[test][some.begin], lines.size(), lines.begin());
-    } else if (!has_columns_for(condition, some.labels)) {
+    } else if ((untestable_ >> test & 1) != 0 || !has_columns_for(condition, some.labels)) {
       std::ranges::fill(lines, line_verdict::unknown);
     } else {
       if (fits.empty()) {
         const bool absence_matters = std::ranges::any_of(open_, [condition](const open_lines& l) {
           return l.labels == nullptr || condition->name().has_fallback(l.labels);
         });
-        TRY_LET(columns::reader* const reader, block.open());
-        TRY_LET(fits, conditions_.test(*reader, *condition, absence_matters));
+        TRY_LET(fits, fits_of(block, *condition, absence_matters));
       }
       const bool unwritten = (some.tests.by_text >> test & 1) == 0;
       apply_fits(lines, &fits[some.begin], verdicts_for(*condition, some.labels, unwritten));

@@ -60,10 +60,15 @@ class line_selector {
   void choose_runs(const std::vector<id_run>& runs, const block_choice& choice);
   void keep_range(const std::vector<id_run>& runs, const key_range& ids);
   result<> keep_id_parts(columnar_block& block, const std::vector<std::string>& parts);
+  result<bool> can_test(columnar_block& block, const field_condition& condition);
+  result<std::span<const field_fit>> fits_of(columnar_block& block,
+                                             const field_condition& condition,
+                                             bool absence_matters);
   result<bool> keep_meeting(columnar_block& block, const where_clause& where, std::size_t number);
   result<> keep_patterns(columnar_block& block, const where_clause& where, std::size_t number);
   result<bool> keep_matching(columnar_block& block, const matcher& match);
   result<test_bits> judge_texts(columnar_block& block, const search_filter& search);
+  result<> find_untestable(columnar_block& block, const search_filter& search);
   result<bool> keep_searched(columnar_block& block, const search_filter& search);
   result<> judge(columnar_block& block, const search_filter& search, const search_node& node,
                  std::vector<line_verdict>& out);
@@ -82,6 +87,9 @@ class line_selector {
   std::vector<std::uint32_t> all_lines_;  // 0, 1, 2, ...
   column_condition conditions_;
   field_reader reader_;
+  std::vector<line_level> levels_;  // This is empty unless a template block's levels were read.
+  std::vector<field_fit> level_fits_;
+  test_bits untestable_ = 0;  // The search's conditions for which the block has no columns.
   std::vector<std::vector<line_verdict>> by_words_;  // Each search test's verdicts, if known.
 };
 

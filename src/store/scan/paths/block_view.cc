@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/segment/block_streams.h"
+#include "oklog/segment/block_values.h"
 #include "oklog/segment/erased_blocks.h"
 #include "store/scan/coarse_runs.h"
 #include "store/scan/columns/column_words.h"
@@ -123,6 +124,14 @@ result<bool> block_view::can_count_in_place() {
   if (ref().sorted) return true;
   TRY_LET(const chosen_runs* const all, runs());
   return strictly_ascending(all->ids);
+}
+
+result<bool> block_view::has_field_columns() {
+  // Only blocks without field columns have levels in their header, which is faster to check.
+  if (!ref().columnar || (!parts_.header.empty() && find_levels_column(parts_.header)))
+    return false;
+  TRY_LET(const columns::reader* const reader, columns().block().open_fields());
+  return reader != nullptr;
 }
 
 column_search& block_view::columns() {

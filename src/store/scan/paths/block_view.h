@@ -68,6 +68,8 @@ class block_view {
   // Returns true if no record occurs twice, either in this block or in another one.
   result<bool> can_count_in_place();
 
+  // Returns false for text and template blocks, in which only parsing the text finds the fields.
+  result<bool> has_field_columns();
   // The next three functions require a columnar block.
   column_search& columns();
   result<const line_selection*> selection();
@@ -84,8 +86,8 @@ class block_view {
   bool records_are_lines() const;
   result<batch> records() const { return ref().memory ? *ref().memory : reader_.records(); }
   std::string take_text() { return reader_.take_text(); }  // The block must be in a file.
-  // Sets `out` to the level of each line of a text block. Returns false if a line without a level
-  // may still have a field of that name.
+  // Sets `out` to the level of each line of a text or template block. Returns false if a line
+  // without a level may still have a field of that name.
   result<bool> read_levels(std::vector<line_level>& out);
 
   record_packer& packer();

@@ -54,7 +54,9 @@ class count_streams final : public access_path {
     if (needed == needs::text) return decline(decline_reason::needs_text);
     levels_.clear();
     if (needed == needs::levels) {
-      if (view.ref().columnar || !view.ref().streams) return decline(decline_reason::needs_text);
+      if (!view.ref().streams) return decline(decline_reason::needs_text);
+      TRY_LET(const bool in_columns, view.has_field_columns());
+      if (in_columns) return decline(decline_reason::needs_text);
       TRY_LET(const bool complete, view.read_levels(levels_));
       if (!complete) return decline(decline_reason::needs_text);
     }
@@ -165,7 +167,8 @@ class count_streams final : public access_path {
   group_counter found_;
 };
 
-// Counts the lines of a text block by one field, and caches the counts for later queries.
+// Counts a block's lines by one field of their text, and caches the counts for later queries. It
+// runs after aggregate_columns, which is faster for blocks that have a column for each field.
 class count_values final : public access_path {
  public:
   static bool suits(const scan_plan& plan) {
@@ -175,7 +178,7 @@ class count_values final : public access_path {
     return asked.fields->asked()[0].asks_text() && !asked.fields->asked()[0].is_computed();
   }
   bool is_eligible(const block_view& view) const override {
-    return view.is_unique() && !view.ref().columnar && !view.ref().memory;
+    return view.is_unique() && !view.ref().memory;
   }
 
   result<path_outcome> run(block_view& view) override {

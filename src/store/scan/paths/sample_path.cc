@@ -27,15 +27,15 @@ class metric_samples final : public access_path {
     if (!chosen) return decline(decline_reason::needs_text);
     if (counter_.runs().runs().empty()) return no_matches(choice_.unlabelled);
     column_search* const search = ref.columnar ? &view.columns() : nullptr;
-    const bool needs_levels = counter_.needs_levels();
-    if (search != nullptr && (needs_levels || counter_.needs_outlines())) {
-      TRY_LET(columns::reader* const reader, search->block().open_fields());
-      if (reader == nullptr) return decline(decline_reason::needs_text);
-      if (needs_levels) {
+    if (counter_.needs_levels() || counter_.needs_outlines()) {
+      TRY_LET(const bool in_columns, view.has_field_columns());
+      if (!in_columns && counter_.needs_outlines()) return decline(decline_reason::needs_text);
+      if (!in_columns) {
+        TRY(view.read_levels(counter_.levels()));
+      } else if (counter_.needs_levels()) {
+        TRY_LET(columns::reader* const reader, view.columns().block().open());
         TRY(read_levels(*reader, counter_.levels()));
       }
-    } else if (needs_levels) {
-      TRY(view.read_levels(counter_.levels()));
     }
     TRY_LET(const std::optional<sample_batch> samples, counter_.count(search));
     if (!samples) return decline(decline_reason::needs_text);

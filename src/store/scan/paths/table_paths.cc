@@ -113,10 +113,10 @@ result<> shaped_block::list_by_seconds(std::string_view head) {
 // Uses the levels of the lines as their shapes. Returns false if the block does not store them.
 result<bool> shaped_block::skim_levels(std::string_view head) {
   std::vector<line_level> levels;
-  if (view_.ref().columnar) {
-    TRY_LET(columns::reader* const reader, view_.columns().block().open_fields());
-    if (reader == nullptr ||
-        std::ranges::count(reader->columns(), service_name_label, &columns::column_info::name) > 0)
+  TRY_LET(const bool in_columns, view_.has_field_columns());
+  if (in_columns) {
+    TRY_LET(columns::reader* const reader, view_.columns().block().open());
+    if (std::ranges::count(reader->columns(), service_name_label, &columns::column_info::name) > 0)
       return false;
     TRY(read_levels(*reader, levels));
   } else {

@@ -1,5 +1,6 @@
-// Reads the level of each line of a block. Columnar blocks store their levels, as do text blocks in
-// files grouped by service. For other blocks, the first query computes and caches them.
+// Reads the level of each line of a block. Blocks with field columns store their levels, as do text
+// and template blocks in files grouped by service. For other blocks, the first query computes and
+// caches them.
 #pragma once
 
 #include <optional>
@@ -18,7 +19,7 @@ namespace oklog {
 // Parses the text if the block's levels are outdated. Fails if the block is unreadable.
 result<> read_levels(columns::reader& block, std::vector<line_level>& out);
 
-// Adds levels to a text block. `complete` means that no line without a level has a `level` key.
+// Adds levels to the header. `complete` means that no line without a level has a `level` key.
 void store_levels(encoded_block& block, std::span<const line_level> levels, bool complete);
 // Returns the `complete` flag, or nullopt if no levels were stored under the current rules. Fails
 // with `corruption`. REQUIRES: the header frame `head` has been verified.
