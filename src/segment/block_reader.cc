@@ -3,6 +3,18 @@
 #include <utility>
 
 namespace oklog {
+namespace {
+
+// Fresh memory for a block's text costs about as much as decompressing it, and most blocks are read
+// only once. The first read therefore only leaves a note in the cache.
+bool note_read_and_admit(file_texts& cache, std::uint64_t offset) {
+  constexpr std::string_view note = "read";
+  if (cache.find_answer(offset, note)) return true;
+  cache.keep_answer(offset, note, {});
+  return false;
+}
+
+}  // namespace
 
 result<std::size_t> block_reader::fetch(const block_ref& ref) {
   cache_ = ref.file ? ref.file->texts.get() : nullptr;
@@ -15,7 +27,7 @@ result<std::size_t> block_reader::fetch(const block_ref& ref) {
 
 result<block_header> block_reader::decode() {
   if (kept_) return kept_->header;
-  if (cache_ == nullptr) {
+  if (cache_ == nullptr || !note_read_and_admit(*cache_, offset_)) {
     TRY_LET(const block_header header, decode_text(bytes_, text_));
     head_bytes_ = header.header_frame_bytes;
     return header;

@@ -40,8 +40,7 @@ struct cached_store {
 
 }  // namespace
 
-TEST_CASE("cache: a block is not read from disk again when it is searched a second time",
-          "[store]") {
+TEST_CASE("cache: a block's text is cached by the second search, and not by the first", "[store]") {
   cached_store store;
   REQUIRE(store.world.consume(mixed_lines(1, 1000)));
   const std::vector<parameters> questions = {
@@ -56,6 +55,9 @@ TEST_CASE("cache: a block is not read from disk again when it is searched a seco
     const auto first = store.ask(what);
     CHECK(first.stats.bytes_read > 0);
     CHECK(first.stats.blocks_cached == 0);
+    const std::size_t notes = store.held();
+    CHECK(store.ask(what).text == first.text);
+    CHECK(store.held() > 10 * notes);
     const auto again = store.ask(what);
     CHECK(again.text == first.text);
     CHECK(again.stats.bytes_read == 0);
