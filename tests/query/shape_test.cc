@@ -11,6 +11,7 @@
 #include "oklog/query/new_patterns.h"
 #include "oklog/query/sought_shapes.h"
 #include "query/shapes/shape_words.h"
+#include "query/shapes/shape_writer.h"
 
 using namespace oklog;
 
@@ -99,6 +100,54 @@ TEST_CASE("shapes: a pattern consists of the line's message with its variable pa
       {"", ""}};
   for (const auto& [line, shape] : cases) CHECK(shown_shape(shape_of(line)) == shape);
   CHECK(format(id_of_shape("")) == "22d06800538d394c2");
+}
+
+TEST_CASE("shapes: the cache of masked text never changes a pattern") {
+  const std::vector<std::string> parts{
+      "disk", "Foo", "a",       "7",     "42",       "a1",        "1a",        "-",
+      "req-", ":",   "://",     ".",     "/",        "\\",        "ms",        "_",
+      "(",    ")",   ",",       "=",     "Error",    "Exception", ".errors.X", "xception.Y",
+      "é",    "支",  "\x1b[1m", "\x1b[", "deadbeef", "Dec",       "@",         "com"};
+  prng random(Catch::rngSeed());
+  for (int i = 0; i < 20'000; ++i) {
+    // Words that are added one at a time are too short for the cache.
+    shape_writer plain;
+    plain.clear(false);
+    const std::string app = random.chance(1, 4) ? parts[random.below(parts.size())] : "";
+    plain.add(app);
+    std::string text;
+    for (std::uint64_t words = random.below(random.chance(1, 10) ? 200 : 20); words > 0; --words) {
+      std::string word = random.chance(1, 4) ? "  " : " ";
+      for (std::uint64_t n = random.below(3) + 1; n > 0; --n)
+        word += parts[random.below(parts.size())];
+      plain.add(word);
+      text += word;
+    }
+    INFO(app << text);
+    for (int again = 0; again < 2; ++again) {
+      shape_writer cached;
+      cached.clear(false);
+      cached.add(app);
+      cached.add(text);
+      REQUIRE(cached.shape() == plain.shape());
+      REQUIRE(cached.full() == plain.full());
+    }
+  }
+}
+
+TEST_CASE("shapes: lines that differ only in numbers can have different patterns") {
+  const std::string long_text = "job=a " + std::string(99, 'x') + " is the first of five words ";
+  const std::string full = long_text + long_text + long_text + long_text;
+  const std::vector<std::pair<std::string, std::string>> cases{
+      {"the request for the basket has ended with 1aError",
+       "the request for the basket has ended with a1Error"},
+      {full + "err=0", full + "err=1"},
+      {"10:70:00 worker ERROR the basket could not be written to disk",
+       "10:00:00 worker ERROR the basket could not be written to disk"}};
+  for (const auto& [first, second] : cases) {
+    const std::string shape = shape_of(first);
+    CHECK(shape_of(second) != shape);
+  }
 }
 
 TEST_CASE("shapes: a pattern is short, printable and independent of other lines") {

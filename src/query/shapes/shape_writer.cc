@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <cstring>
 
+#include "oklog/base/bytes.h"
 #include "oklog/base/text.h"
+#include "oklog/query/value_dictionary.h"
 #include "query/fields/field_time.h"
 #include "query/fields/word_table.h"
+#include "query/shapes/masked_words.h"
 #include "query/shapes/shape_bytes.h"
 #include "query/shapes/stack_trace.h"
 
@@ -15,6 +18,14 @@ namespace {
 constexpr std::size_t shaped_bytes_max = std::size_t{16} * 1024;  // The most input bytes to read.
 constexpr std::size_t fixed_word_bytes_max = 100;
 constexpr std::size_t hex_word_bytes_min = 8;
+constexpr std::size_t masked_shapes_bytes_max = std::size_t{1024} * 1024;  // For each thread.
+
+struct masked_shapes {
+  value_dictionary keys;
+  value_dictionary states;  // There is one for each key.
+  std::string buffer;
+  std::string entry;
+};
 
 template <std::size_t N>
 constexpr auto word_set(const std::array<std::string_view, N>& words) {
@@ -94,7 +105,45 @@ void shape_writer::end_with(line_level level) {
 }
 
 void shape_writer::add(std::string_view text) {
+  constexpr std::size_t cached_bytes_min = 40;  // A shorter text is faster to process again.
   text = text.substr(0, shaped_bytes_max);
+  const bool may_cache = text.size() >= cached_bytes_min && part_begin_ == 0 && !full_;
+  if (const std::size_t size = may_cache ? maskable_size(text) : 0; size >= cached_bytes_min) {
+    add_cached(text.substr(0, size));
+    text.remove_prefix(size);
+  }
+  add_words(text);
+}
+
+// The cache maps a masked text and the writer's state before it to the state after it.
+void shape_writer::add_cached(std::string_view text) {
+  const auto save = [this](std::string& out) {
+    out.append(shape());
+    put_int(out, static_cast<std::uint16_t>(size_));
+    put_int(out, static_cast<std::uint16_t>(variable_end_));
+    out.push_back(static_cast<char>((space_ ? 1 : 0) | (full_ ? 2 : 0)));
+  };
+  thread_local masked_shapes cache;
+  if (cache.keys.bytes() + cache.states.bytes() > masked_shapes_bytes_max) cache = {};
+  const std::string_view masked = mask_words(text, cache.buffer);
+  save(cache.entry.assign(masked));
+  const std::uint32_t number = cache.keys.add(cache.entry);
+  if (number == cache.states.size()) {
+    add_words(masked);
+    cache.entry.clear();
+    save(cache.entry);
+    cache.states.append(cache.entry);
+    return;
+  }
+  const std::string_view state = cache.states[number];
+  size_ = get_int<std::uint16_t>(&state[state.size() - 5]);
+  variable_end_ = get_int<std::uint16_t>(&state[state.size() - 3]);
+  space_ = (state.back() & 1) != 0;
+  full_ = (state.back() & 2) != 0;
+  state.copy(bytes_.data(), size_);
+}
+
+void shape_writer::add_words(std::string_view text) {
   const char* at = text.data();
   const char* const end = at + text.size();
   while (at != end && !full_) {

@@ -30,6 +30,8 @@ class shape_writer {
   std::string_view shape() const { return {bytes_.data(), size_}; }
 
  private:
+  void add_cached(std::string_view text);
+  void add_words(std::string_view text);
   std::size_t add_between_words(std::string_view rest);
   void add_plain_word(std::string_view word);
   void add_other_word(std::string_view word, unsigned kinds);
