@@ -90,7 +90,8 @@ std::size_t field_pairs::word_end(std::size_t begin) const {
     if (text_[end] != '=') continue;
     const std::size_t key = key_before(end, begin);
     if (key == text_.npos || key == begin) continue;
-    in_brackets |= text_.substr(looked, key - looked).find_first_of("([{") != text_.npos;
+    in_brackets =
+        in_brackets || text_.substr(looked, key - looked).find_first_of("([{") != text_.npos;
     looked = key;
     if (!in_brackets || text_[key - 1] == '|') return key - 1;
   }

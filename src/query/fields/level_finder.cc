@@ -1,9 +1,11 @@
 #include "query/fields/level_finder.h"
 
 #include <algorithm>
+#include <array>
 #include <initializer_list>
 #include <optional>
 
+#include "oklog/base/find_bytes.h"
 #include "oklog/base/text.h"
 #include "oklog/query/field_heads.h"
 #include "oklog/query/level_members.h"
@@ -97,9 +99,11 @@ line_level choose_level(std::string_view text, line_level header, const level_pa
 
 // AWS Lambda, Cloud Foundry, OpenWrt and WildFly put such headers before all output of a program.
 bool is_header_of_stream(std::string_view header) {
-  const auto has = [header](std::string_view mark) { return header.find(mark) != header.npos; };
-  return header.ends_with("\tINFO\t") || has(" [APP/") || has(" daemon.err ") ||
-         has(" daemon.info ") || has(" [stdout] ") || has(" [stderr] ");
+  static const std::array marks{byte_finder(" [APP/"), byte_finder(" daemon.err "),
+                                byte_finder(" daemon.info "), byte_finder(" [stdout] "),
+                                byte_finder(" [stderr] ")};
+  const auto has = [header](const byte_finder& mark) { return mark.find(header) != header.npos; };
+  return header.ends_with("\tINFO\t") || std::ranges::any_of(marks, has);
 }
 
 // Returns true if the object is probably a log entry, even though several words precede it.
@@ -115,9 +119,13 @@ bool has_time_member(const json_object& json) {
 level_members judge_text(const field_line& line, std::string_view text) {
   if (line.has_json() && text.empty()) return level_members_of(line.json());
   const bool has_json = line.has_json() || line.has_json_within();
-  if (!has_json && !may_have_level_pair(text)) {
+  if ((!has_json || line.has_json_within()) && !may_have_level_pair(text)) {
     const line_level header = level_of_header(text);
-    return {header != line_level::none ? header : level_of_node_crash(text)};
+    if (!has_json) return {header != line_level::none ? header : level_of_node_crash(text)};
+    // Only Heroku's pair could still override the header, so the other pairs need not be parsed.
+    static const byte_finder heroku("at=");
+    const bool decides = header != line_level::none && heroku.find(text) == text.npos;
+    if (decides && !is_header_of_stream(text)) return {header};
   }
   added_formats::note_match();
   const level_pairs pairs = level_pairs_of(text);
