@@ -95,6 +95,7 @@ constexpr json_struct store_entry_json([](auto& f, auto& e) {
   f.optional("reads", e.reads);
   f.optional("retain_ms", e.retain_ms);
   f.optional("columns", e.columns, column_choice_codec{});
+  f.optional("templates", e.templates, column_choice_codec{});
   if (e.removed) f("removed", *e.removed, removal_floors_json);
   f.optional("size_cuts", e.cuts, size_cuts_json);
   f.optional("site", e.site);

@@ -29,17 +29,31 @@ column_choice parse_column_choice(std::string_view text) {
   return static_cast<column_choice>(at - column_choice_names.begin());
 }
 
+column_choice as_adopted(column_choice other) {
+  if (other == column_choice::on) return column_choice::cluster_on;
+  return other == column_choice::off ? column_choice::cluster_off : other;
+}
+
 column_choice follow_cluster(column_choice own, const roster& all) {
   if (own >= column_choice::on) return own;
-  column_choice strongest = own;
-  for (const store_entry* store : all.counted()) strongest = std::max(strongest, choice_of(*store));
-  if (strongest == column_choice::on) return column_choice::cluster_on;
-  return strongest == column_choice::off ? column_choice::cluster_off : strongest;
+  for (const store_entry* store : all.counted()) own = std::max(own, choice_of(*store));
+  return as_adopted(own);
+}
+
+// An older store publishes no choice, so it suspends templates without changing the setting.
+column_choice follow_templates(column_choice own, const roster& all) {
+  if (own >= column_choice::on) return own;
+  for (const store_entry* store : all.counted()) own = std::max(own, store->templates);
+  return as_adopted(own);
 }
 
 bool all_want_columns(const roster& all) {
   return std::ranges::all_of(
       all.counted(), [](const store_entry* store) { return wants_columns(choice_of(*store)); });
+}
+
+bool all_want_templates(const roster& all) {
+  return std::ranges::all_of(all.counted(), wants_columns, &store_entry::templates);
 }
 
 }  // namespace oklog::cluster

@@ -350,6 +350,7 @@ bool roster::put(store_entry e) {
   if (age(e) == age(at->second)) {
     const bool reads = raise(at->second.reads, e.reads);
     const bool columns = raise(at->second.columns, e.columns);
+    const bool templates = raise(at->second.templates, e.templates);
     const bool floors = e.removed && !at->second.removed;
     if (floors) at->second.removed = std::move(e.removed);
     const bool cuts = e.cuts && !at->second.cuts;
@@ -357,7 +358,7 @@ bool roster::put(store_entry e) {
     const bool site = raise(at->second.site, e.site);
     const bool spread = raise(at->second.spread, e.spread);
     return raise(at->second.retain_ms, e.retain_ms) || reads || columns || floors || cuts || site ||
-           spread;
+           spread || templates;
   }
   if (age(e) < age(at->second)) return false;
   at->second = std::move(e);

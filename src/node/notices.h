@@ -186,10 +186,21 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "open the data. To keep storing text, use -store.columns off"},
     {"columns_turned_off",
      "all stores write text instead of columns because store {id} at {api} was started with "
-     "-store.columns off. To use columns, restart it with -store.columns on"},
+     "-store.columns off. To use columns, restart it with -store.columns all or on"},
     {"columns_wait_for_store",
      "all stores write text until store {id} at {api} has learned that columns are enabled. "
      "Restart that store. If it will not return, run `oklog forget {id}`"},
+    {"templates_would_save",
+     "storing free text as templates would save about {percent}% of the disk space. To enable "
+     "this, use -store.columns all. You then need `oklog cat` instead of zstdcat to print the data "
+     "files"},
+    {"templates_turned_off",
+     "all stores write free text as plain text because store {id} at {api} was started with "
+     "-store.columns on. To use templates, restart it with -store.columns all"},
+    {"templates_wait_for_store",
+     "all stores write free text as plain text until store {id} at {api} has learned that "
+     "templates are enabled. Upgrade that store, or start it if it is down. If it will not return, "
+     "run `oklog forget {id}`"},
     // Erasures, retention by topic, and the errors and warnings shown before a retention change
     {"erasure_overdue",
      "erasure {id} has not finished after more than an hour, and is still waiting for {places}. "

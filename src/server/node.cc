@@ -183,7 +183,7 @@ env::awaitable<void> process::impl::open_columns() {
 
 std::vector<api::notice> process::impl::column_notes() const {
   std::vector<api::notice> notes = columns_->notes();
-  if (auto saving = forecast_->note()) notes.push_back(std::move(*saving));
+  forecast_->add_notes(notes);
   return notes;
 }
 

@@ -169,10 +169,17 @@ void store_log::write_columns(bool on) {
   writes_columns_ = on;
 }
 
+void store_log::write_templates(bool on) {
+  writes_templates_ = on;
+  consume_maker_ = compact_maker_ = nullptr;  // They would skip sources that failed before.
+}
+
 std::shared_ptr<column_maker> store_log::lend(std::shared_ptr<column_maker>& idle) {
   std::shared_ptr<column_maker> maker = std::move(idle);
   if (!writes_columns_) return nullptr;
-  return maker ? maker : std::make_shared<column_maker>(run_);
+  if (!maker) maker = std::make_shared<column_maker>(run_);
+  maker->allow_templates(writes_templates_);
+  return maker;
 }
 
 void store_log::take_back(std::shared_ptr<column_maker> maker,

@@ -76,6 +76,21 @@ TEST_CASE("K33: a store's -store.columns setting is not lost when an older node 
   CHECK(r.store(whole.id)->columns == column_choice::off);
 }
 
+TEST_CASE("K33: a store of version 0.5.0 suspends templates, but does not change the setting") {
+  store_entry whole = store_choosing(1, column_choice::on);
+  roster r;
+  REQUIRE(r.put(whole));
+  CHECK(all_want_columns(r));
+  CHECK_FALSE(all_want_templates(r));
+  CHECK(follow_templates(column_choice::default_on, r) == column_choice::default_on);
+  // The same entry also arrives from a node that does not remove the key.
+  whole.templates = column_choice::on;
+  CHECK(r.put(whole));
+  CHECK(all_want_templates(r));
+  CHECK(follow_templates(column_choice::undecided, r) == column_choice::cluster_on);
+  CHECK(follow_templates(column_choice::off, r) == column_choice::off);
+}
+
 TEST_CASE("K33: every value of the -store.columns setting can be saved to disk and read back") {
   using enum column_choice;
   const std::pair<column_choice, const char*> names[] = {{default_on, "default-on"},

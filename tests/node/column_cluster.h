@@ -45,11 +45,11 @@ struct column_cluster : whole_nodes {
     world.run_for(std::chrono::seconds(5));
   }
 
-  // Returns each node's `oklog_store_writes_columns`, or '-' if it is down or lacks the metric.
-  std::string writing() {
+  // Returns each node's value of the gauge, or '-' if it is down or lacks the metric.
+  std::string writing(const char* name = "oklog_store_writes_columns") {
     std::string all;
     for (std::size_t i = 0; i < config.size(); ++i) {
-      const std::string value = runs(i) ? metric(i, "oklog_store_writes_columns") : "";
+      const std::string value = runs(i) ? metric(i, name) : "";
       all += value.empty() ? "-" : value;
     }
     return all;

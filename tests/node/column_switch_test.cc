@@ -168,7 +168,8 @@ TEST_CASE(
   c.host(0).stored().plant_file(c.choice_file(0), "{\"cho");
   c.start_with(0);
   CHECK(c.logged(0, "cannot read this store's saved choice for columns"));
-  CHECK(c.host(0).disk().contents(c.choice_file(0)) == "{\"choice\":\"on\"}\n");
+  CHECK(c.host(0).disk().contents(c.choice_file(0)) ==
+        "{\"choice\":\"on\",\"templates\":\"off\"}\n");
   CHECK(c.writing() == "1");
 }
 
@@ -181,7 +182,8 @@ TEST_CASE(
   c.start_older();
   c.start_with(0);
   CHECK(c.said("notes").empty());
-  CHECK(c.host(0).disk().contents(c.choice_file(0)) == "{\"choice\":\"off\"}\n");
+  CHECK(c.host(0).disk().contents(c.choice_file(0)) ==
+        "{\"choice\":\"off\",\"templates\":\"off\"}\n");
 }
 
 TEST_CASE(
@@ -204,6 +206,54 @@ TEST_CASE(
   c.start_with(0);
   CHECK(c.formats() == "3");
   CHECK(c.found(0) == 1000);
+}
+
+TEST_CASE("K33: a new cluster writes templates, on overrides all, and off overrides both") {
+  column_cluster c(3);
+  const auto templates = [&c] { return c.writing("oklog_store_writes_templates"); };
+  c.start_all();
+  c.world.run_for(20s);
+  CHECK(templates() == "111");
+  CHECK(c.said("notes").empty());
+  c.start_with(1, true);
+  CHECK(c.writing() == "111");
+  CHECK(templates() == "000");
+  c.config[0].st.templates = true;
+  c.start_with(0, true);
+  CHECK(templates() == "000");
+  CHECK(has(c.said("notes"), "plain text because store " + c.id(1)));
+  c.config[1].st.templates = true;
+  c.start_with(1, true);
+  CHECK(templates() == "111");
+  c.upgrade_all();
+  CHECK(templates() == "111");
+  CHECK(c.said("notes").empty());
+  c.start_with(2, false);
+  CHECK(c.writing() == "000");
+  CHECK(templates() == "000");
+}
+
+TEST_CASE("K33: a cluster that predates templates does not use them after it replaces a store") {
+  column_cluster c(3);
+  c.start_all();
+  c.world.run_for(20s);
+  for (std::size_t i = 0; i < 3; ++i) {
+    REQUIRE(c.stop(i) == 0);
+    c.host(i).stored().plant_file(c.choice_file(i), R"({"choice":"default-on"})");
+    c.start_with(i);
+  }
+  const std::size_t replaced = GENERATE(0U, 2U);
+  const std::string lost = c.id(replaced);
+  c.lose(replaced);
+  c.world.run_for(20s);
+  c.start_with(replaced);
+  REQUIRE(c.post(1, "/-/forget?name=" + lost) == 200);
+  c.send_json(replaced);
+  CHECK(c.writing() == "111");
+  CHECK(c.writing("oklog_store_writes_templates") == "000");
+  c.config[1].st.templates = true;
+  c.start_with(1, true);
+  CHECK(c.writing("oklog_store_writes_templates") == "111");
 }
 
 namespace {

@@ -29,6 +29,14 @@ def structured(name: str, count: int) -> list[bytes]:
     return [(line % (name, n, draw.choice((200, 200, 404, 502)), draw.randrange(2000))).encode() for n in range(count)]
 
 
+def free_text(name: str, count: int) -> list[bytes]:
+    """Returns numbered lines without fields. A thousand are enough for a template block."""
+    draw = random.Random(name)
+    line = "%s %d INFO the scheduler answered request %032x after %d ms and sent %d bytes to worker %d of the pool"
+    return [(line % (name, n, draw.getrandbits(128), draw.randrange(2000), draw.randrange(90000), draw.randrange(40))).encode()
+            for n in range(count)]
+
+
 class Batch:
     """Lines that were sent together; `begun` and `ended` are wall times, `ended` of the last try."""
 

@@ -317,10 +317,10 @@ class Halves(oklog.Case):
 
 
 class OnDisk(oklog.Case):
-    def test_segments_are_plain_text_for_zstdcat(self):
+    def test_segments_are_plain_text_for_zstdcat_unless_templates_are_enabled(self):
         if shutil.which("zstdcat") is None:
             self.skipTest("zstdcat is not installed")
-        n = self.node(*oklog.QUICK).start()
+        n = self.node(*oklog.QUICK, "-store.columns", "on").start()
         sent = b"".join(b"line %d\n" % i for i in range(1000))
         oklog.send(n.durable, sent)
         oklog.until(lambda: n.metric("oklog_store_segments") > 0, "a store segment")

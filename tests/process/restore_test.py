@@ -147,6 +147,7 @@ class Files(RestoreCase):
         new.start()
         new.forward(b"more tea\n")
         oklog.until(lambda: new.metric("oklog_store_writes_columns") == 1, "columns")
+        self.assertEqual(new.metric("oklog_store_writes_templates"), 0)  # A restored cluster is not new.
         self.assertEqual(self.count(new, "tea"), 101)
         self.assertFalse(self.held(new))
 

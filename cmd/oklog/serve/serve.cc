@@ -188,9 +188,10 @@ void declare_store(serve_flags& s) {
           "512MiB or 0 for no cache. A second cache for indexes gets the same amount, but at least "
           "128MiB and at most 512MiB (default: a tenth of the machine's memory)");
   s.f.add("store.columns", s.columns,
-          "store structured lines as columns (on), or store all lines as text (off). The setting "
-          "is saved and applies to the whole cluster; if stores disagree, off takes precedence "
-          "(default: the cluster's current setting)");
+          "store both structured lines and free text as columns (all), only structured lines (on), "
+          "or no lines (off). zstdcat cannot print lines that are stored as columns. The setting "
+          "is saved and applies to the whole cluster; if stores disagree, off overrides on, and on "
+          "overrides all (default: the cluster's current setting, or all for a new cluster)");
   s.f.add("store.slow-query", s.config.st.slow_query,
           "log queries that take longer than this, without their search terms (0: never)");
   s.f.add_joined("store.disable-shortcuts", s.disabled_shortcuts,
@@ -294,10 +295,11 @@ std::optional<int> check_values(serve_flags& s) {
     s.config.st.cache_bytes = *bytes;
   }
   if (s.config.store && s.f.given("store.columns")) {
-    if (s.columns != "on" && s.columns != "off") {
-      return s.f.wrong("store.columns", "\"" + s.columns + "\" is not valid: use on or off");
+    if (s.columns != "all" && s.columns != "on" && s.columns != "off") {
+      return s.f.wrong("store.columns", "\"" + s.columns + "\" is not valid: use all, on or off");
     }
-    s.config.st.columns = s.columns == "on";
+    s.config.st.columns = s.columns != "off";
+    s.config.st.templates = s.columns == "all";
   }
   const auto disabled = shortcut_set::parse(s.disabled_shortcuts);
   if (!disabled) return s.f.wrong("store.disable-shortcuts", disabled.error().what);

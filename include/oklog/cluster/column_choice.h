@@ -2,6 +2,9 @@
 // other's files, so they write columns only while all stores agree (rule K33). Each store publishes
 // its choice in the roster. A store that was not given -store.columns adopts the published choice
 // that has the highest priority.
+//
+// A second choice with the same values decides whether free text is stored as templates. It has its
+// own key, because version 0.5.0 would treat an unknown value of the first choice as `none`.
 #pragma once
 
 #include <cstdint>
@@ -31,8 +34,12 @@ constexpr bool wants_columns(column_choice choice) {
          choice == column_choice::on;
 }
 
-// Returns a store's new choice, given its current choice `own` and the choices in the roster.
+// Returns the choice that a store takes when it adopts `other` from another store.
+column_choice as_adopted(column_choice other);
+// These return a store's new choice, given its current choice `own` and the choices in the roster.
 column_choice follow_cluster(column_choice own, const roster& all);
+column_choice follow_templates(column_choice own, const roster& all);
 bool all_want_columns(const roster& all);
+bool all_want_templates(const roster& all);
 
 }  // namespace oklog::cluster

@@ -78,6 +78,7 @@ struct store_entry {
   formats reads = 0;               // at rest, since its last start (K30)
   std::uint64_t retain_ms = 0;     // it keeps no topic for longer; 0: it does not say
   column_choice columns = column_choice::none;
+  column_choice templates = column_choice::none;
   // Once it has had rules for topics, or a bucket. Before, `floor` says it all.
   std::optional<removal_floors> removed;
   std::optional<size_cuts> cuts;  // set once its limit on size has cut a time short

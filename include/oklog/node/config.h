@@ -77,6 +77,7 @@ struct store_options {
   // The node logs each query that takes longer than this. Zero turns the log off.
   duration slow_query = std::chrono::seconds(10);
   std::optional<bool> columns;              // nothing: as at the last start, or as the cluster does
+  bool templates = false;  // True for -store.columns=all, which also sets `columns`.
   duration keep_delay = std::chrono::hours(1);  // before a shorter time on disk takes effect
   // Files are rewritten this long after the last new erasure, so that each is written once for all.
   duration erase_delay = std::chrono::seconds(20);

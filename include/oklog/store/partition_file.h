@@ -28,6 +28,7 @@ struct partition_segments {
   std::vector<segment_ptr> sound;
   std::vector<segment_ptr> damaged;
   erased_ptr erased = {};  // The records to omit (rule E6). May be null.
+  bool templates = false;  // Whether a merge may write template blocks (rule K33).
 };
 
 // `dir` is the store's directory, and `unique` names the temporary file. Fails with `io` or

@@ -17,6 +17,7 @@ struct rewrite_target {
   std::string unique;  // A ULID that is used in the new file's name.
   // The file in `dir` to replace. If empty, the new file is published as a live segment.
   std::string replaces = {};
+  bool keeps_templates = true;  // If false, template blocks that lose records become text.
 };
 
 class segment_rewrite {

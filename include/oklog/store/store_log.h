@@ -109,6 +109,9 @@ class store_log {
   // columns back into text. REQUIRES, for true: directory().columns_in_force().
   void write_columns(bool on);
   bool writes_columns() const { return writes_columns_; }
+  // Sets whether merges that write columns also store free text as templates.
+  void write_templates(bool on);
+  bool writes_templates() const { return writes_templates_; }
   // Whether merges that make columns may also sort by service (L3). The first that does raises the
   // directory's format. If not, they turn such files back. REQUIRES, for true: all members read
   // them.
@@ -407,6 +410,7 @@ class store_log {
   size_ledger sizes_;
   bool floors_first_ = false;
   bool writes_columns_ = false;
+  bool writes_templates_ = false;
   bool writes_by_service_ = false;
   bool said_by_service_ = false;  // in the log, that it has such files
   // Between jobs, so that they remember what they learned of each topic.

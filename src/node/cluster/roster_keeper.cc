@@ -395,8 +395,9 @@ env::awaitable<result<>> roster_keeper::set_full(bool on) {
   co_return co_await change_self([&](cluster::store_entry& e) { e.full = on; });
 }
 
-env::awaitable<void> roster_keeper::set_columns(cluster::column_choice choice) {
-  columns_ = choice;
+env::awaitable<void> roster_keeper::set_columns(cluster::column_choice columns,
+                                                cluster::column_choice templates) {
+  open_columns(columns, templates);
   if (!restored_) co_await keep([this](cluster::roster& r) { return take_news(r); });
 }
 
@@ -576,6 +577,7 @@ bool roster_keeper::look_at_self(cluster::roster& r) {
   e.queue_starts = queue_empty_ ? 0 : queue_starts_;
   e.reads = abilities_of(m.data).reads;
   e.columns = columns_;
+  e.templates = templates_;
   if (std::exchange(e.site, site_) != site_) e.withdraw_site_proof();
   const bool all_met = members_.unmet_peers().empty() && nobody_listens() && knows_all(r);
   // Who has known nobody may be given peers later, which hold what it never heard of.

@@ -125,8 +125,12 @@ class roster_keeper final : public api::roster_service, private exchange_protoco
   env::awaitable<result<>> set_full(bool on);
   // Whether this store wants columns. The first is called before begin(), and writes nothing. If
   // the second cannot write, that is logged, and run() tries again.
-  void open_columns(cluster::column_choice choice) { columns_ = choice; }
-  env::awaitable<void> set_columns(cluster::column_choice choice);
+  void open_columns(cluster::column_choice columns, cluster::column_choice templates) {
+    columns_ = columns;
+    templates_ = templates;
+  }
+  env::awaitable<void> set_columns(cluster::column_choice columns,
+                                   cluster::column_choice templates);
   // Success: the store's floors of this moment are on disk.
   env::awaitable<result<>> write_floors();
   // Sends the roster to every other store in service. Error: one of them did not take it.
@@ -233,6 +237,7 @@ class roster_keeper final : public api::roster_service, private exchange_protoco
   std::uint64_t remembered_epoch_ = 0;
   std::uint64_t remembered_revision_ = 0;
   cluster::column_choice columns_ = cluster::column_choice::none;
+  cluster::column_choice templates_ = cluster::column_choice::none;
   peer_clocks clocks_;
   bool restored_ = false;
   bool queue_restored_ = false;

@@ -12,6 +12,7 @@ constexpr duration forecast_look_every = std::chrono::seconds(1);
 // An estimate is repeated after this time, or sooner if the store has doubled in size.
 constexpr duration forecast_lasts = std::chrono::hours(6);
 constexpr duration forecast_pause_min = std::chrono::seconds(10);
+constexpr std::uint64_t template_percent_min = 5;  // Smaller savings are not worth a note.
 
 }  // namespace
 
@@ -22,7 +23,9 @@ env::awaitable<void> column_forecast::run() {
 bool column_forecast::is_our_turn() const {
   const auto undecided = [this](const cluster::member& m) {
     const cluster::store_entry* store = store_.roster().roster().store(m.id);
-    return store != nullptr && store->columns == cluster::column_choice::undecided;
+    if (store == nullptr) return false;
+    const auto open_choice = wants_columns(store->columns) ? store->templates : store->columns;
+    return open_choice == cluster::column_choice::undecided;
   };
   const auto comes_first = [&](const cluster::member& m) {
     return m.id < members_.self().id && in_service(m) && undecided(m);
@@ -46,11 +49,16 @@ env::awaitable<void> column_forecast::update() {
   estimated_ = env_.clock.boot();
 }
 
-std::optional<api::notice> column_forecast::note() const {
-  if (!saving_ || !is_our_turn()) return std::nullopt;
-  const std::uint64_t percent =
-      100 * saving_->saved_bytes / std::max<std::uint64_t>(saving_->file_bytes, 1);
-  return make_notice("columns_would_save", {{"percent", std::to_string(percent)}});
+void column_forecast::add_notes(std::vector<api::notice>& notes) const {
+  if (!saving_ || !is_our_turn()) return;
+  const auto add = [&](notice_code code, std::uint64_t bytes, std::uint64_t percent_min) {
+    const std::uint64_t percent = 100 * bytes / std::max<std::uint64_t>(saving_->file_bytes, 1);
+    if (percent < percent_min) return;
+    notes.push_back(make_notice(code, {{"percent", std::to_string(percent)}}));
+  };
+  const bool has_columns = wants_columns(store_.roster().self().columns);
+  if (!has_columns) add("columns_would_save", saving_->saved_bytes, 0);
+  add("templates_would_save", saving_->template_bytes, template_percent_min);
 }
 
 }  // namespace oklog::node

@@ -1,10 +1,12 @@
-// Estimates how much space columns would save, which the status shows until the operator chooses a
-// format. To avoid duplicate notes, only the live store with the lowest ID does this.
+// Estimates how much space columns and templates would save, which the status shows until the
+// operator chooses a format. To avoid duplicate notes, only the live store with the lowest ID does
+// this.
 //
 // Use only on the event loop thread.
 #pragma once
 
 #include <optional>
+#include <vector>
 
 #include "node/store/storer.h"
 #include "oklog/api/status_api.h"
@@ -20,7 +22,7 @@ class column_forecast {
 
   // Updates the estimate periodically until the task is stopped.
   env::awaitable<void> run();
-  std::optional<api::notice> note() const;
+  void add_notes(std::vector<api::notice>& notes) const;
 
  private:
   bool is_our_turn() const;

@@ -31,18 +31,20 @@ class column_switch {
   // Calls look() periodically until the task is stopped.
   env::awaitable<void> run();
 
-  // Returns notes about the stores that prevent this store from writing columns. Stores that run an
-  // older version are reported by `new_formats` instead.
+  // Returns notes about the stores that prevent this store from writing columns or templates.
+  // Stores that cannot read columns are reported by `new_formats` instead.
   std::vector<api::notice> notes() const;
 
  private:
   using choice = cluster::column_choice;
 
-  env::awaitable<choice> read_saved();
+  env::awaitable<void> read_saved();
   choice choice_without_file() const;
-  choice next_choice() const;
+  void apply_flag(bool columns);
+  void choose();
   env::awaitable<void> save();
   void switch_store();
+  void switch_templates();
   void warn_of_conflict();
   std::vector<api::notice> turned_off_by() const;
 
@@ -52,11 +54,15 @@ class column_switch {
   new_formats& formats_;
   choice choice_ = choice::none;
   choice saved_ = choice::none;  // `none` if there is no valid file.
+  choice templates_ = choice::none;  // Never `none` after `choice_` has been made.
+  choice saved_templates_ = choice::none;
+  bool declines_templates_ = false;  // True if this process was started with -store.columns on.
   bool merges_ = false;
   bool looking_ = false;
   bool warned_ = false;
   std::optional<boot_time> failure_logged_;
   gauge writing_;
+  gauge writing_templates_;
 };
 
 }  // namespace oklog::node

@@ -29,7 +29,8 @@ result<rewrite_job> store_log::begin_rewrite(const std::string& name) {
     return fail(errc::busy, "the segment's partition is currently being written");
   }
   rewriting_ = where;
-  segment_rewrite work(*fs_, {config_.path, format(unique())}, at->second, std::move(held));
+  segment_rewrite work(*fs_, {config_.path, format(unique()), "", writes_templates_}, at->second,
+                       std::move(held));
   return rewrite_job(at->second, erasures_->in_force()->listed, std::move(work));
 }
 

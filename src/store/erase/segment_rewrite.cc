@@ -86,7 +86,8 @@ class segment_rewrite::work {
 
   result<> encode_again(std::uint32_t number) {
     const store_block& b = from_->footer.blocks[number];
-    TRY_LET(const batch records, load_block(from_->block(number)));
+    columnar_details details;
+    TRY_LET(const batch records, load_block(from_->block(number), &details));
     const std::optional<batch> rest = without_erased(records, held_->which, &erased_);
     if (!rest)
       return fail(errc::corruption,
@@ -94,6 +95,7 @@ class segment_rewrite::work {
     if (rest->empty()) return {};
     // Each file gets a new `column_maker`, so that no state derived from erased records is reused.
     if (b.header.columnar && !maker_) maker_.emplace(from_->footer.file_hash.lo);
+    if (maker_) maker_->allow_templates(to_.keeps_templates && details.rules == 0);
     std::optional<encoded_block> block = b.header.columnar ? maker_->make(*rest) : std::nullopt;
     std::span<const columns::text_span> ids;
     if (block) {

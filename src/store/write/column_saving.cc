@@ -73,9 +73,15 @@ column_saving estimate_column_saving(const std::vector<segment_ptr>& segments, s
   column_saving saving;
   saving.file_bytes = sum_bytes(segments);
   column_maker maker(seed);
+  column_maker template_maker(seed);
+  template_maker.allow_templates(true);
   for (const topic_sample& sample : largest_topics(segments)) {
-    saving.saved_bytes +=
-        static_cast<std::uint64_t>(static_cast<double>(sample.bytes) * share_saved(sample, maker));
+    const auto saved_by = [&sample](column_maker& m) {
+      return static_cast<std::uint64_t>(static_cast<double>(sample.bytes) * share_saved(sample, m));
+    };
+    const std::uint64_t by_fields = saved_by(maker);
+    saving.saved_bytes += by_fields;
+    if (by_fields == 0) saving.template_bytes += saved_by(template_maker);
   }
   return saving;
 }

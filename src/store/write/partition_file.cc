@@ -97,6 +97,7 @@ result<partition_file> file_by_merge(env::filesystem& fs, const std::string& dir
   }
   std::optional<column_maker> maker;
   if (readable.columnar || readable.by_service) maker.emplace(unique.lo);
+  if (maker) maker->allow_templates(of.templates);
   id_source ids(unique);
   // The file is not assigned to any store, so it is written like a file that is staged for sending.
   const piece_placement staged{[&any](const partition&) { return any->footer.write_set; }, "none"};

@@ -44,9 +44,11 @@ env::awaitable<result<segment_ptr>> download_object(env::environment env, client
 env::awaitable<result<std::optional<object_name>>> rewrite_object(env::environment env, client& to,
                                                                   stored_object object,
                                                                   erased_ptr listed,
-                                                                  rewrite_dirs dirs) {
+                                                                  rewrite_dirs dirs,
+                                                                  bool templates) {
   partition_segments source;
   source.erased = std::move(listed);
+  source.templates = templates;
   CO_TRY_LET(source.sound.emplace_back(),
              co_await download_object(env, to, object, source.erased, dirs.download));
   std::optional<object_name> name;

@@ -18,9 +18,11 @@ struct rewrite_dirs {
 
 // Returns the name of the new object after verifying its footer, or nullopt if no records remain.
 // Does not delete the old object. Fails with `corruption`, or with an S3 or disk error.
+// The new object has template blocks only if `templates` is true.
 env::awaitable<result<std::optional<object_name>>> rewrite_object(env::environment env, client& to,
                                                                   stored_object object,
                                                                   erased_ptr listed,
-                                                                  rewrite_dirs dirs);
+                                                                  rewrite_dirs dirs,
+                                                                  bool templates = false);
 
 }  // namespace oklog::bucket

@@ -182,7 +182,8 @@ env::awaitable<result<>> bucket_eraser::replace(const suspect_object& suspect) {
   }
   const erased_ptr listed = context_.erasures.in_force()->listed;
   CO_TRY_LET(const std::optional<bucket::object_name> heir,
-             co_await bucket::rewrite_object(context_.env, context_.client, old, listed, dirs_));
+             co_await bucket::rewrite_object(context_.env, context_.client, old, listed, dirs_,
+                                             context_.store.log().writes_templates()));
   rewritten_.add();
   const std::string heir_key = heir ? bucket::key_of(old.cluster, *heir) : "";
   context_.env.log.info("rewrote an object to remove erased lines",

@@ -2,12 +2,15 @@
 
 #include <algorithm>
 
+#include "oklog/base/json.h"
+
 namespace oklog::node {
 namespace {
 
 constexpr std::size_t neighbours_max = 256;
 // A running cluster writes a heartbeat once per `timing::hold`, but is sometimes a little late.
 constexpr int holds_until_dead = 2;
+constexpr std::uint64_t heartbeat_bytes_max = 4096;
 
 std::string alive_key(const ulid& cluster) {
   return bucket::folder_of(cluster) + "alive";
@@ -27,7 +30,9 @@ void cluster_lives::watch_id() {
 env::awaitable<result<>> cluster_lives::round(bucket::contents_ptr known) {
   const boot_time now = context_.env.clock.boot();
   if (!said_alive_ || now - *said_alive_ >= context_.options.timing.hold) {
-    CO_TRY(co_await context_.client.put(alive_key(id_), "this cluster is running\n"));
+    const cluster::store_entry& self = context_.store.roster().self();
+    const ordered_json beat{{"columns", name(self.columns)}, {"templates", name(self.templates)}};
+    CO_TRY(co_await context_.client.put(alive_key(id_), json_text(beat) + "\n"));
     said_alive_ = now;
   }
   CO_TRY(co_await continue_former_ids());
@@ -157,6 +162,25 @@ env::awaitable<result<>> cluster_lives::refuse_if_alive(ulid old) {
                      format_whole_seconds(*last + patience));
 }
 
+// Replaces a new cluster's default for -store.columns with the setting in the heartbeat of cluster
+// `old`. Every store, including this one, then adopts the setting from the roster (rule K33).
+env::awaitable<result<>> cluster_lives::inherit_columns(ulid old) {
+  using cluster::column_choice;
+  const auto text = co_await context_.client.get(alive_key(old), heartbeat_bytes_max);
+  // A heartbeat that is missing or permanently unreadable must not prevent the recovery.
+  if (!text && text.error().code == errc::unavailable) co_return text.error();
+  if (context_.store.roster().self().templates > column_choice::default_on) co_return result<>();
+  const json beat = text ? parse_json(*text) : json();
+  const auto inherited = [&beat](const char* key, column_choice if_absent) {
+    const column_choice choice = cluster::parse_column_choice(text_in(beat, key));
+    return choice == column_choice::none ? if_absent : as_adopted(choice);
+  };
+  const column_choice columns = inherited("columns", column_choice::default_on);
+  const column_choice templates = inherited("templates", column_choice::undecided);
+  co_await context_.store.roster().set_columns(columns, templates);
+  co_return result<>();
+}
+
 env::awaitable<result<>> cluster_lives::adopt(ulid old) {
   CO_TRY(co_await context_.index.refresh());
   const ulid own = context_.index.cluster();
@@ -167,6 +191,7 @@ env::awaitable<result<>> cluster_lives::adopt(ulid old) {
   if (known && known->cluster(old) != nullptr) co_return result<>();
   CO_TRY(co_await refuse_if_taken(old));
   CO_TRY(co_await refuse_if_alive(old));
+  CO_TRY(co_await inherit_columns(old));
   const bucket::earlier_life life{old};
   CO_TRY(co_await context_.client.put(bucket::key_of(own, life), bucket::life_text(life)));
   // If two clusters adopt the same cluster at once, at least one notices and backs out (rule B12).

@@ -38,6 +38,7 @@ class cluster_lives {
   env::awaitable<result<std::map<ulid, ulid>>> heirs(std::vector<ulid> clusters);
   env::awaitable<result<>> refuse_if_taken(ulid old);
   env::awaitable<result<>> refuse_if_alive(ulid old);
+  env::awaitable<result<>> inherit_columns(ulid old);
 
   const bucket_context& context_;
   ulid id_;

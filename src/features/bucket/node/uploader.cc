@@ -95,6 +95,7 @@ env::awaitable<bool> uploader::upload_all(const upload_work& work, boot_time unt
 env::awaitable<result<>> uploader::upload(const catalogue_partition& p) {
   partition_segments segments = segments_of(context_.store.log(), p.where);
   segments.erased = context_.erasures.in_force()->listed;  // See rule E6.
+  segments.templates = context_.store.log().writes_templates();
   // Check whether another store has uploaded the object, because the listing may be a day old.
   const bucket::object_name expected = ledger_.name_of(p);
   CO_TRY_LET(const bool done_before, co_await is_there(expected, p.bytes));

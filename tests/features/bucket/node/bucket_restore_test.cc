@@ -54,6 +54,31 @@ TEST_CASE("B11 history 29: objects that belong to another cluster are reported b
   CHECK(c.keys("lives/").empty());
 }
 
+TEST_CASE("K33: a cluster that is recovered from its bucket keeps its -store.columns setting",
+          "[node]") {
+  const std::string setting = GENERATE("all", "on", "off", "from version 0.5.0");
+  CAPTURE(setting);
+  manifest_cluster c(2);
+  if (setting == "on" || setting == "off") c.config[0].st.columns = setting == "on";
+  c.start_cluster();
+  const std::string first = c.cluster_id();
+  c.move_to_bucket({c.hour() - 100});
+  c.config[0].st.columns.reset();
+  c.burn();
+  if (setting == "from version 0.5.0") {
+    c.s3.objects().at(c.keys(first + "/alive").at(0)).bytes = "this cluster is running\n";
+  }
+  const auto writing = [&c](std::size_t i) {
+    return c.metric(i, "oklog_store_writes_columns") + c.metric(i, "oklog_store_writes_templates");
+  };
+  REQUIRE(c.soon([&] { return writing(0) == "11"; }));
+  REQUIRE(c.soon([&] { return adopt_at(c, 0, first) == 200; }));
+  c.world.run_for(20s);
+  const std::string expected = setting == "all" ? "11" : setting == "off" ? "00" : "10";
+  CHECK(writing(0) == expected);
+  CHECK(writing(1) == expected);
+}
+
 TEST_CASE("B11: after all nodes are lost, new nodes can search everything that was uploaded",
           "[node]") {
   manifest_cluster c(2);
