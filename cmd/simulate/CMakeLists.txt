@@ -28,7 +28,7 @@ endif()
 
 # Each range of seeds brings in another part of the product (see docs/dev/simulation.md).
 # The quick tier runs two short histories from the start of every range.
-foreach(seed 1 2990001 3000001 4000001 5000001 6000001 7000001 7500001 8000001 8500001 8750001 9000001 9500001 9750001)
+foreach(seed 1 2990001 3000001 4000001 5000001 6000001 7000001 7500001 8000001 8500001 8750001 9000001 9400001 9500001 9750001)
   oklog_add_test(cluster.short.${seed}
                  COMMAND simulate cluster --no-progress --seed ${seed} --count 2 --nodes 3 --seconds 30
                  PROPERTIES PROCESSORS 2)
@@ -54,6 +54,8 @@ oklog_histories(topics.more    long 450 --seed 8500025 --count 476 --minutes 10)
 oklog_histories(slices         full 25  --seed 8750001 --count 20)
 oklog_histories(services       full 40  --seed 9000001 --count 20 FAIL_ON "with overlapping blocks: 0")
 oklog_histories(services.more  long 600 --seed 9000021 --count 480 --minutes 15 FAIL_ON "with overlapping blocks: 0")
+oklog_histories(templates      full 40  --seed 9400001 --count 20 FAIL_ON "template blocks[a-z ]*: 0")
+oklog_histories(templates.more long 450 --seed 9400021 --count 480 --minutes 10 FAIL_ON "template blocks[a-z ]*: 0")
 oklog_histories(drops          full 15  --seed 9500001 --count 8 --nodes 3 --seconds 60 FAIL_ON "dropped by rules: 0")
 oklog_histories(drops.more     long 300 --seed 9500009 --count 200 --minutes 10 FAIL_ON "dropped by rules: 0")
 oklog_histories(sites          full 20  --seed 9750001 --count 8 FAIL_ON "site-wipe 0")

@@ -73,6 +73,15 @@ constexpr std::pair<const char*, std::uint64_t erasing_figures::*> erasing_count
     {"disks that a receipt reported as erased", &erasing_figures::said_gone},
     {"disks that a receipt reported as not yet erased", &erasing_figures::said_left}};
 
+using history::template_figures;
+
+constexpr std::pair<const char*, std::uint64_t template_figures::*> template_counters[] = {
+    {"histories with templates", &template_figures::histories},
+    {"template blocks on the disks", &template_figures::blocks},
+    {"merges of files with template blocks", &template_figures::merged},
+    {"records erased from template blocks", &template_figures::erased},
+    {"template blocks in the bucket", &template_figures::uploaded}};
+
 // `expected`: the tests fail if one of them is zero.
 template <class Counters, class Figures>
 void print_figures(const Counters& all, const Figures& figures, bool expected) {
@@ -108,6 +117,8 @@ void totals::add(const totals& other) {
     sum.keeping.*counter += other.sum.keeping.*counter;
   for (const auto& [what, counter] : erasing_counters)
     sum.erasing.*counter += other.sum.erasing.*counter;
+  for (const auto& [what, counter] : template_counters)
+    sum.templates.*counter += other.sum.templates.*counter;
   for (const auto& [what, times] : other.sum.faults) sum.faults[what] += times;
 }
 
@@ -118,6 +129,7 @@ std::string totals::line() const {
   for (const auto counter : counters) out << ' ' << sum.*counter;
   for (const auto& [what, counter] : keeping_counters) out << ' ' << sum.keeping.*counter;
   for (const auto& [what, counter] : erasing_counters) out << ' ' << sum.erasing.*counter;
+  for (const auto& [what, counter] : template_counters) out << ' ' << sum.templates.*counter;
   for (const history::fault f : history::all_faults) {
     const auto at = sum.faults.find(f);
     out << ' ' << (at == sum.faults.end() ? 0 : at->second);
@@ -137,6 +149,7 @@ bool totals::read(const std::string& line) {
   for (const auto counter : counters) in >> sum.*counter;
   for (const auto& [what, counter] : keeping_counters) in >> sum.keeping.*counter;
   for (const auto& [what, counter] : erasing_counters) in >> sum.erasing.*counter;
+  for (const auto& [what, counter] : template_counters) in >> sum.templates.*counter;
   for (const history::fault f : history::all_faults) {
     std::uint64_t times = 0;
     in >> times;
@@ -188,6 +201,7 @@ void totals::print(double real) const {
   }
   print_figures(keeping_counters, s.keeping, s.erasing.histories == 0);
   print_figures(erasing_counters, s.erasing, true);
+  print_figures(template_counters, s.templates, true);
   std::printf("  answers: %" PRIu64 " full, %" PRIu64 " degraded, %" PRIu64 " partial, %" PRIu64
               " none; streams %" PRIu64 "\n  disk errors that were reported: %" PRIu64
               "\n  faults:",

@@ -111,6 +111,7 @@ void bucket_judge::read_object(const std::string& key, const std::string& bytes)
     return;
   }
   ++figures_.uploaded;
+  template_blocks_ += content->template_blocks;
   o.content = std::move(*content);
   o.first_sent = first_sent_[key];
   for (const file_record& r : o.content.records) {

@@ -48,6 +48,7 @@ class bucket_judge {
   // Deletes a listed object that holds the only copy of some record, if there is such an object.
   void lose_last_copy(const std::function<bool(const ulid&)>& on_no_disk);
   bool has_lost() const { return has_lost_; }
+  std::uint64_t template_blocks() const { return template_blocks_; }
   // Returns the key of a lost, listed object that held the last copy of a record, or "" if none.
   std::string vanished_object(const std::function<bool(const ulid&)>& on_no_disk);
   // Returns true if the bucket still contains an object with a flipped bit.
@@ -114,6 +115,7 @@ class bucket_judge {
   std::map<ulid, std::vector<object*>> by_record_;
   std::set<std::string> damaged_;
   std::set<std::uint64_t> days_with_loss_;
+  std::uint64_t template_blocks_ = 0;
   bool has_lost_ = false;
   bool has_neighbour_ = false;
   std::string adopted_;

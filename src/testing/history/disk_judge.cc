@@ -74,6 +74,34 @@ void disk_judge::note_columns(std::size_t i, const std::string& name, std::size_
   check_directory_uses(i, name, "columns");
 }
 
+void disk_judge::note_templates(std::size_t i, const std::string& name,
+                                const file_content& content) {
+  const bool may_be_new = plan_.older.empty() || plan_.keeps || plan_.has(fault::wipe);
+  if (!may_be_new && !nodes_.templates_asked_for()) {
+    wrong_("K33: " + name + " of " + text_of(i) + " has templates that nobody asked for");
+  }
+  templates_.blocks += content.template_blocks;
+  ++template_files_;
+  std::set<std::uint64_t> inputs;
+  for (const ulid& id : content.in_templates) {
+    const std::uint64_t before = std::exchange(template_file_of_[{i, id}], template_files_);
+    if (before != 0) inputs.insert(before);
+  }
+  templates_.merged += inputs.size() > 1 ? 1 : 0;
+}
+
+template_figures disk_judge::templates() const {
+  template_figures all = templates_;
+  all.histories = plan_.templates ? 1 : 0;
+  all.uploaded = objects_.template_blocks();
+  std::set<ulid> erased;
+  for (const auto& [where, file] : template_file_of_) {
+    if (book_.is_erased(where.second)) erased.insert(where.second);
+  }
+  all.erased = erased.size();
+  return all;
+}
+
 void disk_judge::note_services(std::size_t i, const std::string& name,
                                const file_content& content) {
   ++service_files_;
@@ -140,6 +168,7 @@ disk_judge::holdings& disk_judge::refresh(std::size_t i) {
     const auto content = read_store_file(name, *d.synced_contents(store_dir + "/" + name));
     if (!content) continue;
     if (content->columnar_blocks > 0) note_columns(i, name, content->columnar_blocks);
+    if (content->template_blocks > 0) note_templates(i, name, *content);
     if (content->by_service) note_services(i, name, *content);
     stored_file& file = h.files[name];
     file.where = content->where;

@@ -128,6 +128,7 @@ class disk_judge {
   std::uint64_t files_written() const { return files_written_; }  // segments, by stores
   std::uint64_t commits() const { return commits_; }
   std::uint64_t columnar_blocks() const { return columnar_blocks_; }
+  template_figures templates() const;
   std::uint64_t service_files() const { return service_files_; }
   std::uint64_t overlapping_files() const { return overlapping_files_; }
   // Files in which a bit had flipped, that the store's present process has put aside.
@@ -153,6 +154,7 @@ class disk_judge {
   void drop_file(holdings& h, const std::string& name);
   void note_services(std::size_t i, const std::string& name, const file_content& content);
   void note_columns(std::size_t i, const std::string& name, std::size_t blocks);
+  void note_templates(std::size_t i, const std::string& name, const file_content& content);
   void check_directory_uses(std::size_t i, const std::string& name, const std::string& what);
   void check_new_file(std::size_t i, const std::string& name);
   holdings& refresh(std::size_t i);
@@ -222,6 +224,10 @@ class disk_judge {
   std::uint64_t commits_ = 0;
   std::uint64_t files_written_ = 0;
   std::uint64_t columnar_blocks_ = 0;
+  template_figures templates_;
+  // For each store and each record in a template block, this holds the number of its last file.
+  std::map<std::pair<std::size_t, ulid>, std::uint64_t> template_file_of_;
+  std::uint64_t template_files_ = 0;
   std::map<std::pair<std::size_t, unsigned>, std::size_t> replaced_;  // by store and process
   std::uint64_t service_files_ = 0;
   std::uint64_t overlapping_files_ = 0;

@@ -95,6 +95,8 @@ node::config fleet::config_of(std::size_t i) {
     c.reads = plan_.keeps ? c.reads & ~newer : cluster::labels_format;
   } else if (plan_.columns && c.store) {
     c.st.columns = columns_flag(i);
+    c.st.templates = plan_.templates && (plan_.seed + i + m.starts) % 8 != 0;
+    templates_asked_for_ |= c.st.columns.value_or(false) && c.st.templates;
     columns_asked_for_ |= c.st.columns.value_or(false);
   }
   const std::size_t peers = plan_.one_peer ? 1 : plan_.roles.size();

@@ -73,6 +73,8 @@ class fleet {
   bool older(std::size_t i) const { return plan_.older.contains(i) && machines_[i].starts <= 1; }
   // Whether any store has been started with -store.columns on.
   bool columns_asked_for() const { return columns_asked_for_; }
+  // Returns true if any store has been started with -store.columns all.
+  bool templates_asked_for() const { return templates_asked_for_; }
   // Its process runs and is ready.
   bool serves(std::size_t i) const;
   bool gone(std::size_t i) const { return machines_[i].gone; }
@@ -158,6 +160,7 @@ class fleet {
   std::optional<sim::s3_server> bucket_;
   duration leapt_{};
   bool columns_asked_for_ = false;
+  bool templates_asked_for_ = false;
   env::task_group living_;
 };
 

@@ -464,6 +464,7 @@ outcome history::summary() {
   out_.orders_followed = managers_.figures().followed;
   out_.column_histories = plan_.columns ? 1 : 0;
   out_.columnar_blocks = disks_.columnar_blocks();
+  out_.templates = disks_.templates();
   out_.service_histories = plan_.services ? 1 : 0;
   out_.service_files = disks_.service_files();
   out_.overlapping_files = disks_.overlapping_files();

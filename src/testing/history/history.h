@@ -45,6 +45,15 @@ struct erasing_figures {
   std::uint64_t said_left = 0;
 };
 
+// Counts the uses of template blocks, in histories whose senders write free text.
+struct template_figures {
+  std::uint64_t histories = 0;
+  std::uint64_t blocks = 0;    // Template blocks on the stores' disks.
+  std::uint64_t merged = 0;    // Files that replaced several files with template blocks.
+  std::uint64_t erased = 0;    // Erased records that had been in a template block.
+  std::uint64_t uploaded = 0;  // Template blocks in the bucket.
+};
+
 struct outcome {
   std::string failure;  // the first violation; empty: none
   duration failed_at{};
@@ -80,6 +89,7 @@ struct outcome {
   std::uint64_t lines_reported_lost = 0;
   keeping_figures keeping;
   erasing_figures erasing;
+  template_figures templates;
   std::map<fault, std::uint64_t> faults;
 };
 

@@ -150,9 +150,13 @@ late_lines::late_block late_lines::draw_service_block(prng& random) {
   for (std::uint64_t n = random.chance(1, 30) ? 250 : 1 + random.below(12); n > 0; --n) {
     const bool trace = random.chance(1, 25);
     const std::string plain = load::word(random.next()) + std::string(trace ? stack_frames : "");
-    b.lines.push_back(trace || service % 3 == 2
-                          ? book_.add(b.stream, topic, plain)
-                          : load::add_structured(book_, b.stream, topic, service % 3 == 1, random));
+    if (plan_.templates && !trace && service % 3 != 1) {
+      b.lines.push_back(load::add_free_text(book_, b.stream, topic, random));
+    } else if (trace || service % 3 == 2) {
+      b.lines.push_back(book_.add(b.stream, topic, plain));
+    } else {
+      b.lines.push_back(load::add_structured(book_, b.stream, topic, service % 3 == 1, random));
+    }
     book_.label(b.lines.back(), host(service), b.service);
   }
   b.age_ms = random.below(8000);

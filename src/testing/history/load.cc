@@ -61,11 +61,27 @@ std::uint64_t load::add_structured(ledger& book, std::uint64_t batch, const std:
   return book.add(batch, topic, "{\"line\":\"", rest + "}");
 }
 
+std::uint64_t load::add_free_text(ledger& book, std::uint64_t batch, const std::string& topic,
+                                  prng& random) {
+  std::string text = random.chance(1, 10) ? "ERROR" : "INFO";
+  text += " the scheduler has answered request " + trace_id(random);
+  text += " for " + word(random.below(4));
+  text += " after " + std::to_string(random.below(2000));
+  text += " ms, and the reply of " + std::to_string(random.below(90'000));
+  text += " bytes was sent to worker " + std::to_string(random.below(40));
+  return book.add(batch, topic, text + " of the pool.");
+}
+
 std::vector<std::uint64_t> load::new_batch(std::size_t lines, prng& random) {
   const std::uint64_t batch = ++batches_;
   const std::string topic = plan_.topics ? "t" + std::to_string(batch % 3) : "default";
   std::vector<std::uint64_t> numbers;
   for (std::size_t i = 0; i < lines; ++i) {
+    // With topics, t0 keeps its structured lines, so that files mix both kinds of columnar blocks.
+    if (plan_.templates && topic != "t0" && !random.chance(1, 50)) {
+      numbers.push_back(add_free_text(book_, batch, topic, random));
+      continue;
+    }
     if (plan_.columns ? !random.chance(1, 50) : plan_.erases && random.chance(1, 2)) {
       numbers.push_back(add_structured(book_, batch, topic, batch % 5 == 0, random));
       continue;

@@ -26,6 +26,9 @@ class load {
   static const std::string& word(std::uint64_t which);
   static std::uint64_t add_structured(ledger& book, std::uint64_t batch, const std::string& topic,
                                       bool logfmt, prng& random);
+  // Adds a line of free text that fits one of a few templates, and returns its number.
+  static std::uint64_t add_free_text(ledger& book, std::uint64_t batch, const std::string& topic,
+                                     prng& random);
 
  private:
   env::awaitable<result<>> send_lines(std::size_t ingester, std::vector<std::uint64_t> lines,

@@ -234,6 +234,9 @@ void draw_older(prng& random, plan& p) {
 // From this seed on many services write, and half of the histories have erasures.
 constexpr std::uint64_t first_services = 9'000'000;
 
+// From this seed up to `first_dropping`, free text is stored as templates.
+constexpr std::uint64_t first_templates = 9'400'000;
+
 // With these seeds rules drop lines, in place of services, retention and erasures.
 constexpr std::uint64_t first_dropping = 9'500'000;
 constexpr std::uint64_t dropping_seeds = 250'000;
@@ -244,6 +247,7 @@ void draw_dropping(plan& p) {
 }
 
 void draw_columns(plan& p) {
+  p.templates = p.seed >= first_templates && p.seed < first_dropping;
   if (!p.services) p.settings.reads &= ~cluster::services_format;
   if (p.keeps || (p.erases && !p.services && p.seed % 4 != 0)) return;
   p.columns = p.seed >= first_columns;
@@ -500,6 +504,7 @@ std::string describe(const plan& p) {
   if (p.services) add_line(out, "services", "many, with stack traces");
   if (p.drops) add_line(out, "rules that drop lines", "come and go");
   if (p.columns) add_line(out, "columns", "switched on and off");
+  if (p.templates) add_line(out, "templates", "switched on and off");
   if (p.bucket) {
     const bucket::options& b = p.settings.st.bucket;
     add_line(out, "bucket keeps", format_duration(b.keep));

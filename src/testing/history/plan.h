@@ -37,6 +37,8 @@ struct plan {
   std::vector<duration> skews;  // by node, in turn
   // Senders write JSON and logfmt, and stores are started with -store.columns on, off, or neither.
   bool columns = false;
+  // Senders mostly write free text, and stores are also started with -store.columns all.
+  bool templates = false;
   bool services = false;  // many write into one topic, some lines with stack traces
   // Nodes that cannot read columns until their second start; with `keeps`, that know neither rules
   // nor buckets until then.

@@ -1,6 +1,7 @@
 #include "testing/history/segment_files.h"
 
 #include <algorithm>
+#include <span>
 #include <tuple>
 
 #include "oklog/record/topic.h"
@@ -20,13 +21,19 @@ void add_sent(const batch& records, std::vector<file_record>& out) {
 
 void add_records(const std::vector<block_ref>& blocks, file_content& out) {
   for (const block_ref& b : blocks) {
-    const auto loaded = load_block(b);
+    columnar_details details;
+    const auto loaded = load_block(b, &details);
     if (!loaded) {
       out.damaged = true;
       continue;
     }
     out.columnar_blocks += b.columnar ? 1 : 0;
+    const std::size_t first = out.records.size();
     add_sent(*loaded, out.records);
+    if (!b.columnar || details.rules != 0) continue;
+    ++out.template_blocks;
+    for (const file_record& r : std::span(out.records).subspan(first))
+      out.in_templates.push_back(r.id);
   }
 }
 

@@ -25,6 +25,8 @@ struct file_content {
   bool by_service = false;
   bool overlapping = false;  // some blocks of one topic are
   std::size_t columnar_blocks = 0;
+  std::size_t template_blocks = 0;
+  std::vector<ulid> in_templates;  // The IDs of the records in template blocks.
 };
 std::optional<file_content> read_store_file(const std::string& name, std::string bytes);
 std::optional<file_content> read_ingest_file(const std::string& name, std::string bytes);
