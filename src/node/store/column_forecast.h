@@ -1,6 +1,5 @@
 // Estimates how much space columns and templates would save, which the status shows until the
-// operator chooses a format. To avoid duplicate notes, only the live store with the lowest ID does
-// this.
+// operator chooses a format. To avoid duplicates, only the live store with the lowest ID does this.
 //
 // Use only on the event loop thread.
 #pragma once

@@ -53,7 +53,7 @@ class column_switch {
   storer& store_;
   new_formats& formats_;
   choice choice_ = choice::none;
-  choice saved_ = choice::none;  // `none` if there is no valid file.
+  choice saved_ = choice::none;      // `none` if there is no valid file.
   choice templates_ = choice::none;  // Never `none` after `choice_` has been made.
   choice saved_templates_ = choice::none;
   bool declines_templates_ = false;  // True if this process was started with -store.columns on.
