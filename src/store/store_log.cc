@@ -206,6 +206,7 @@ consume_job store_log::begin_consume(std::vector<consume_input> inputs, store_pl
   consume_job job(*fs_, *directory_, unique(), std::move(placement), std::move(inputs));
   if (!in_a_hurry) job.maker_ = lend(consume_maker_);
   if (job.maker_ && writes_by_service_) job.sorting_.emplace(config_.compact);
+  if (job.sorting_) job.drafts_below_ = drafts_below();
   job.rules_ = rules_;
   job.slices_ = slices_;
   job.erasures_ = erasures_->in_force();
@@ -1055,6 +1056,24 @@ bool store_log::at_rest(const partition& where, const partition_state& state) co
   const auto next = partitions_.upper_bound(where);
   return next != partitions_.end() && next->first.window == where.window &&
          class_of(next->first) == class_of(where);
+}
+
+// Returns the window before which small segments are written as drafts, or 0 for none (rule L5).
+// If most of the old partitions that changed recently have several segments, old lines are arriving
+// from several sources, so the next segments will probably be merged too.
+std::uint64_t store_log::drafts_below() const {
+  constexpr std::size_t evidence_min = 8;  // A few late lines are not a sign of a bulk load.
+  const std::uint64_t first_fresh = oldest_window(clock_->now(), std::chrono::hours(1));
+  const boot_time now = clock_->boot();
+  std::size_t changed = 0;
+  std::size_t fragmented = 0;
+  for (const auto& [where, state] : partitions_) {
+    if (where.window >= first_fresh) break;
+    if (now - state.changed >= config_.compact.quiet) continue;
+    ++changed;
+    if (state.members.size() > 1) ++fragmented;
+  }
+  return fragmented >= evidence_min && 2 * fragmented > changed ? first_fresh : 0;
 }
 
 std::optional<compact_job> store_log::begin_compact(bool busy, std::uint64_t room) {

@@ -126,6 +126,44 @@ plain_records unruly_replica_lines(prng& random, const plain_records& earlier) {
   return all;
 }
 
+// Returns the lines that one source sends for some hours, about 100 bytes for each line.
+plain_records replica_hours(std::uint64_t first_hour, std::uint64_t hours, std::uint64_t source,
+                            std::size_t lines_per_hour = 600) {
+  plain_records all;
+  for (std::uint64_t hour = first_hour; hour < first_hour + hours; ++hour) {
+    const plain_records some = replica_lines(hour * window_ms + source, lines_per_hour, 2);
+    all.insert(all.end(), some.begin(), some.end());
+  }
+  return all;
+}
+
+double text_bytes_of_replicas(const plain_records& records) {
+  std::size_t bytes = 0;
+  for (const plain_record& r : records) bytes += r.text.size() + 1;
+  return static_cast<double>(bytes);
+}
+
+std::size_t count_draft_files(sorting_store& store) {
+  std::size_t drafts = 0;
+  for (const segment_ptr& s : store.log().live()) {
+    CHECK(s->footer.by_service);
+    CHECK(s->footer.filters.frame_bytes > 0);
+    CHECK(s->footer.has_columnar_blocks() == (s->summaries != nullptr));
+    if (!s->summaries) ++drafts;
+  }
+  return drafts;
+}
+
+// Settles every partition. Unlike settle(), this continues after a partition that needs no merge.
+void settle_all_hours(sorting_store& store) {
+  store.clock.pass(3h);
+  for (int jobs = 0; auto job = store.log().begin_compact(); ++jobs) {
+    REQUIRE(jobs < 100);
+    job->run();
+    REQUIRE(store.log().end_compact(std::move(*job)));
+  }
+}
+
 std::vector<topic_block> blocks_by_lowest_id(const std::vector<segment_ptr>& segments) {
   std::vector<topic_block> blocks;
   for (const segment_ptr& s : segments) {
@@ -213,6 +251,72 @@ TEST_CASE("L5: a file from a backlog is converted even if there is nothing to me
     store.clock.pass(24h);
     CHECK(store.settle().inputs.empty());
   }
+  store.check_records();
+}
+
+TEST_CASE("L5: old lines that arrive from several sources are encoded as columns only once",
+          "[store]") {
+  sorting_store store;
+  store.clock.pass(48h);
+  for (const std::uint64_t source : {0U, 1U}) store.take(replica_hours(0, 10, source));
+  CHECK(count_draft_files(store) == 0);
+  const double earlier_text = text_bytes_of_replicas(store.taken);
+  REQUIRE(store.metrics.columnar_bytes.value() == earlier_text);
+
+  for (const std::uint64_t source : {0U, 1U, 2U}) store.take(replica_hours(10, 4, source));
+  CHECK(count_draft_files(store) == 12);
+  CHECK(store.metrics.columnar_bytes.value() == earlier_text);
+  store.check_records();
+
+  settle_all_hours(store);
+  CHECK(store.log().live().size() == 14);
+  CHECK(count_draft_files(store) == 0);
+  CHECK(store.metrics.columnar_bytes.value() == earlier_text + text_bytes_of_replicas(store.taken));
+  store.check_records();
+}
+
+TEST_CASE("L5: old lines from a single source are encoded once and are not rewritten", "[store]") {
+  sorting_store store;
+  store.clock.pass(48h);
+  for (const std::uint64_t hour : {0U, 10U, 20U}) store.take(replica_hours(hour, 10, 0));
+  CHECK(count_draft_files(store) == 0);
+  settle_all_hours(store);
+  CHECK(store.metrics.compacted_segments.value() == 0);
+  CHECK(store.metrics.columnar_bytes.value() == text_bytes_of_replicas(store.taken));
+}
+
+TEST_CASE("L5: only small files of old lines are drafts, and no draft remains at rest", "[store]") {
+  sorting_store store;
+  store.clock.pass(48h);
+  for (const std::uint64_t source : {0U, 1U}) store.take(replica_hours(0, 10, source));
+  std::size_t drafts = 0;
+  SECTION("a draft that has nothing to be merged with is converted, also after a restart") {
+    store.take(replica_hours(46, 1, 0));
+    drafts = 1;
+    if (GENERATE(false, true)) {
+      REQUIRE(store.open(store.disk));
+      store.log().write_columns(true);
+      store.log().write_by_service(true);
+    }
+  }
+  SECTION("the current and the previous hour get no drafts") {
+    store.take(replica_hours(47, 2, 0));
+  }
+  SECTION("a large file is not a draft") {
+    store.take(replica_hours(10, 1, 0, 15'000));
+  }
+  SECTION("drafts end after a pause") {
+    store.clock.pass(2min);
+    store.take(replica_hours(10, 1, 0));
+  }
+  SECTION("drafts end when most partitions have a single file") {
+    store.take(replica_hours(10, 10, 0));
+    store.take(replica_hours(20, 10, 0));
+    drafts = 10;
+  }
+  CHECK(count_draft_files(store) == drafts);
+  settle_all_hours(store);
+  CHECK(count_draft_files(store) == 0);
   store.check_records();
 }
 

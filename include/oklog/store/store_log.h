@@ -329,6 +329,7 @@ class store_log {
   void take_count(const result<quarantine_count>& counted);
   void show();
   bool at_rest(const partition& where, const partition_state& state) const;
+  std::uint64_t drafts_below() const;
   void distrust_clock();
   void doubt_clock();
   void note_freeze(retention_job& job) const;

@@ -15,6 +15,7 @@
 #include "oklog/store/slices.h"
 #include "store/write/piece_writer.h"
 #include "store/write/service_census.h"
+#include "store/write/unconverted_files.h"
 
 namespace oklog {
 
@@ -147,9 +148,11 @@ class consume_run {
   result<> finish();
   piece_writer& writer() { return writer_; }
   consumed& done() { return done_; }
-  // Pieces are by service if they gain from that (L5).
-  void allow_sorting(service_sizes sizes, column_maker& maker) {
+  // Pieces are by service if they gain from that (L5). If so, the small pieces of windows before
+  // `drafts_below` are written as drafts.
+  void allow_sorting(service_sizes sizes, column_maker& maker, std::uint64_t drafts_below) {
     sorting_ = sizes;
+    drafts_below_ = drafts_below;
     census_.emplace(labels_, maker);
   }
   void slice_by(const slice_plan* plan) { slices_ = plan; }
@@ -170,6 +173,7 @@ class consume_run {
                  const std::vector<const batch*>& batches);
   result<> write_copied(copied_block& c);
   result<> choose_order(const merged& m);
+  void choose_drafts(const merged& m, const std::vector<topic_terms>& terms);
 
   data_directory& home_;
   const keep_rules& rules_;
@@ -180,6 +184,7 @@ class consume_run {
   piece_writer writer_;
   std::optional<service_sizes> sorting_;
   std::optional<service_census> census_;  // with sorting_
+  std::uint64_t drafts_below_ = 0;
   consumed done_;
   std::vector<source_block> sources_;
   struct borrowed_input {
@@ -379,6 +384,7 @@ result<> consume_run::flush() {
   std::sort(copied_.begin(), copied_.end(),
             [](const copied_block& a, const copied_block& b) { return a.order() < b.order(); });
   TRY(choose_order(m));
+  choose_drafts(m, terms);
   TRY(write(m, terms, batches));
   TRY(writer_.finish());
   decoded_.clear();
@@ -399,6 +405,18 @@ result<> consume_run::choose_order(const merged& m) {
   TRY_LET(const bool sorts, census_->decide(home_));
   if (sorts) writer_.sort_by_service(*sorting_);
   return {};
+}
+
+void consume_run::choose_drafts(const merged& m, const std::vector<topic_terms>& terms) {
+  if (drafts_below_ == 0 || !writer_.sorting()) return;
+  std::map<partition, std::uint64_t> text;
+  for (const merge_ref& ref : m.refs) text[partition_of(ref, terms)] += ref.size() + 1;
+  for (const copied_block& c : copied_) text[c.where] += c.block.header.raw_bytes;
+  std::set<partition> drafts;
+  for (const auto& [where, bytes] : text) {
+    if (where.window < drafts_below_ && bytes < draft_bytes_max) drafts.insert(where);
+  }
+  writer_.write_drafts_of(std::move(drafts));
 }
 
 result<> consume_run::write_copied(copied_block& c) {
@@ -488,7 +506,7 @@ void consume_job::run() {
   consume_run run(*fs_, *home_, {holders, home_->id()}, unique_, maker_.get(), rules_, old_by_,
                   *erasures_);
   const auto all = [&]() -> result<> {
-    if (sorting_) run.allow_sorting(*sorting_, *maker_);
+    if (sorting_) run.allow_sorting(*sorting_, *maker_, drafts_below_);
     run.slice_by(slices_.get());
     for (consume_input& input : inputs_) {
       TRY(run.take(input));

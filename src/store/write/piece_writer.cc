@@ -78,8 +78,8 @@ result<> piece_writer::add(const record_view& r, const partition& where) {
     TRY(write(block));
   }
   if (block.records.empty()) {
-    block.for_columns =
-        maker_ != nullptr && !block.line_feeds && maker_->is_worth_trying(block.source);
+    block.for_columns = maker_ != nullptr && !block.line_feeds && !writes_draft() &&
+                        maker_->is_worth_trying(block.source);
   }
   block.records.add(r);
   return sorter_ && sorter_->is_full() ? flush_block() : result<>();
@@ -128,7 +128,8 @@ result<> piece_writer::flush_block() {
 result<> piece_writer::write(filling_block& block) {
   batch& records = block.records;
   if (records.empty()) return {};
-  auto columnar = block.for_columns ? maker_->make(records, block.source) : std::nullopt;
+  const bool encodes = block.for_columns && !writes_draft();
+  auto columnar = encodes ? maker_->make(records, block.source) : std::nullopt;
   if (columnar) {
     ++encoded_blocks_;
     TRY(append(std::move(*columnar), records, maker_->ids()));
@@ -167,7 +168,8 @@ result<> piece_writer::append(encoded_block block, const batch& records,
   set_digest digest;
   records.for_each([&digest](const record_view& r) { digest.add(r); });
   block_filter filter = build_filter(records.text(), block.bytes.size(), ids);
-  TRY_LET(const block_summary summary, sorter_ ? summarize(block, records) : block_summary());
+  const bool summarizes = sorter_ && !writes_draft();
+  TRY_LET(const block_summary summary, summarizes ? summarize(block, records) : block_summary());
   const std::size_t size = block.bytes.size() + filter.bytes();
   if (!writer_->empty() && writer_->file_bytes() + size > file_bytes_max_) {
     TRY(open(where_));

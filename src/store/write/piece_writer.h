@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -61,6 +62,9 @@ class piece_writer {
   // Files are by service from now on. They end at the `cuts`, which ascend, and not at a size: that
   // would make them overlap (L2). REQUIRES: a maker; nothing was added since the last finish().
   void sort_by_service(service_sizes sizes, std::vector<file_cut> cuts = {});
+  // The files of these partitions become drafts, which have no columns or summaries (rule L5).
+  // REQUIRES: the writer sorts by service, and nothing was added since the last finish().
+  void write_drafts_of(std::set<partition> partitions) { drafts_ = std::move(partitions); }
   // Nothing unless it sorts by service.
   const std::optional<service_sizes>& sorting() const { return sizes_; }
   bool is_cut(std::string_view topic, const block_header& block) const;
@@ -91,6 +95,7 @@ class piece_writer {
   error abandon(error why);
 
  private:
+  bool writes_draft() const { return drafts_.contains(where_); }
   result<> open(const partition& where);
   result<> move_to(const partition& where, std::string_view topic, const ulid& id);
   bool keeps_form(const decoded_block& block, const std::optional<std::string>& source);
@@ -111,6 +116,7 @@ class piece_writer {
   bool staged_ = false;  // the piece that is being written
   std::unique_ptr<store_segment_writer> writer_;
   std::optional<shape_collector> shapes_;  // of that piece
+  std::set<partition> drafts_;
   partition where_;
   std::string topic_;  // of the blocks that are being filled
   filling_block pending_;

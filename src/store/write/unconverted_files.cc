@@ -9,8 +9,10 @@ namespace oklog {
 bool may_be_unconverted(const store_segment& file, wall_time now) {
   constexpr duration age_max = std::chrono::hours(24);
   const store_footer& footer = file.footer;
-  if (footer.by_service || footer.raw_bytes < block_bytes_target || footer.has_columnar_blocks())
-    return false;
+  const bool qualifies = footer.by_service
+                             ? footer.summaries.bytes == 0 && footer.raw_bytes < draft_bytes_max
+                             : footer.raw_bytes >= block_bytes_target;
+  if (!qualifies || footer.has_columnar_blocks()) return false;
   const auto name = parse_store_name(file.name);
   if (!name) return false;
   const auto id = parse_ulid(name->id);
@@ -21,6 +23,7 @@ bool gains_from_conversion(const store_segment& file, column_maker& maker,
                            data_directory* sorts_in) {
   constexpr std::size_t samples_max = 8;
   const store_footer& footer = file.footer;
+  if (footer.by_service) return true;  // A draft gains at least its summaries.
   const auto table = file.streams ? file.streams->table() : std::make_shared<const stream_table>();
   if (!table) return false;
   service_census census((*table)->labels, maker);

@@ -1,6 +1,6 @@
-// Finds the files that a store wrote as plain text because it had a large backlog (rule L5). A
-// merge converts most of them, but a file that has nothing to be merged with must be rewritten by
-// itself.
+// Finds the files that a store wrote as plain text because it had a large backlog, or as drafts
+// because it expected a merge (rule L5). A merge converts most of them, but a file that has nothing
+// to be merged with must be rewritten by itself.
 #pragma once
 
 #include "oklog/segment/directory.h"
@@ -10,9 +10,12 @@ namespace oklog {
 
 class column_maker;
 
-// Returns true if the file is recent, is not tiny, and has neither columns nor groups by service.
-// Files do not record why they are plain text, so the limit on their age avoids sampling the whole
-// store after each restart. This function does no I/O.
+// A draft has less text than this. Larger files may have long blocks, which a merge would copy.
+inline constexpr std::uint64_t draft_bytes_max = std::uint64_t{1024} * 1024;
+
+// Returns true if the file is recent, has no columns, and is either a draft or an ungrouped file
+// that is not tiny. Files do not record why they are plain text, so the limit on their age avoids
+// sampling the whole store after each restart. This function does no I/O.
 bool may_be_unconverted(const store_segment& file, wall_time now);
 
 // Returns true if a sample suggests that a merge would build columns or group the file by service.
