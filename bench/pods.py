@@ -14,7 +14,7 @@ import report
 import table
 from asked_sides import wait_until_idle
 from pods_questions import DAY, HOUR, Facts, Question
-from pods_sides import Side, Victoria
+from pods_sides import Side, Victoria, check_victoria_version
 
 SPAN = 50 * 60  # The number of seconds that the lines cover by default.
 QUIET = 8  # A server counts as idle after this many seconds without work.
@@ -47,7 +47,8 @@ class Setup:
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     group = parser.add_argument_group("pods")
-    group.add_argument("--victoria-logs", type=pathlib.Path, help="its binary; without it oklog runs alone")
+    group.add_argument("--victoria-logs", type=pathlib.Path, metavar="PATH",
+                       help="also measure this VictoriaLogs binary, which should be version 1.50 or later")
     group.add_argument("--seed", type=int, default=1)
     group.add_argument("--pods", type=int, default=300)
     group.add_argument("--more-pods", type=int, metavar="N", help="also measure the same number of bytes from N pods")
@@ -191,5 +192,7 @@ def run_span(args: argparse.Namespace, days: int) -> None:
 def run(args: argparse.Namespace, _file: object) -> None:
     if args.live and any(args.span_days):
         raise SystemExit("--live sends lines with the current time, so it cannot be combined with --span-days.")
+    if args.victoria_logs:
+        check_victoria_version(args.victoria_logs)
     for days in args.span_days:
         run_span(args, days)

@@ -7,6 +7,7 @@ import contextlib
 import http.client
 import json
 import pathlib
+import re
 import socket
 import subprocess
 import time
@@ -24,6 +25,7 @@ MERGES_BEGIN_WITHIN = 130
 MERGES_END_WITHIN = 3600
 POLL_EVERY, REPORT_EVERY = 5, 30
 PIPE_BYTES = 1 << 20
+OLDEST_VICTORIA = (1, 50)
 BACKLOG = ("oklog_ingest_unwritten_bytes", "oklog_ingest_unconsumed_segments", cluster.UNDER_REPLICATED)
 
 
@@ -33,6 +35,24 @@ def until(condition: Callable[[], object], what: str) -> None:
         if time.monotonic() > limit:
             raise SystemExit(f"waited in vain for {what}")
         time.sleep(0.2)
+
+
+def check_victoria_version(program: pathlib.Path) -> bool:
+    """Prints the version of VictoriaLogs, and returns false if it is known to be too old."""
+    try:
+        printed = subprocess.run([program, "-version"], capture_output=True, text=True, timeout=60, check=False)
+    except OSError as error:
+        raise SystemExit(f"Cannot run {program}, which --victoria-logs names: {error.strerror}.") from None
+    wanted = "version {}.{} or later".format(*OLDEST_VICTORIA)
+    version = re.search(r"\bv(\d+)\.(\d+)\.\d+", printed.stdout + printed.stderr)
+    if not version:  # Builds from source have a version only if they were made from a tagged commit with `make`.
+        report.disagree(f"{program} does not report its version. Make sure that it is VictoriaLogs {wanted}.")
+    elif (int(version[1]), int(version[2])) < OLDEST_VICTORIA:
+        report.disagree(f"{program} is VictoriaLogs {version[0]}, which is too old for a fair comparison. Use {wanted}.")
+        return False
+    else:
+        report.say(f"VictoriaLogs {version[0]}")
+    return True
 
 
 class VictoriaNode(Node):
