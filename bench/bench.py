@@ -34,6 +34,7 @@ import page
 import pods
 import query
 import quiet
+import real
 import report
 import standing
 import table
@@ -44,16 +45,16 @@ WORKLOADS = {"ingest": ingest, "query": query, "latency": latency, "idle": idle,
              "cluster": cluster, "gossip": gossip, "forward": forward, "asked": asked, "page": page,
              "tls": tls, "inputs": inputs, "standing": standing, "fleet": fleet, "quiet": quiet, "grafana": grafana,
              "bucket": bucket, "erase": erase, "list": lists, "pods": pods, "alerts": alerts, "drops": drops, "changes": changes,
-             "large": large, "otlp": otlp}
+             "large": large, "otlp": otlp, "real": real}
 # The first fills the machine, the second takes a quarter of an hour, and simulates, the others need rsyslog, Chromium.
 BY_NAME_ONLY = {"cluster", "gossip", "forward", "page", "tls", "inputs", "standing", "fleet", "quiet", "grafana", "bucket",
-                "erase", "incidents", "list", "pods", "alerts", "drops", "changes", "large", "otlp"}
+                "erase", "incidents", "list", "pods", "alerts", "drops", "changes", "large", "otlp", "real"}
 NEED_DATA = {"drops", "ingest", "query", "cluster", "forward", "tls", "inputs", "standing", "otlp"}
 
 
 def arguments():
     parser = argparse.ArgumentParser()
-    parser.add_argument("names", nargs="*", choices=[*WORKLOADS, []])
+    parser.add_argument("names", nargs="*", help=f"the benchmarks to run: {', '.join(WORKLOADS)} FILE...")
     parser.add_argument("--build", type=pathlib.Path, required=True)
     parser.add_argument("--oklog", type=pathlib.Path, help="another binary than the build's")
     parser.add_argument("--bytes", type=int, default=1_000_000_000)
@@ -77,8 +78,18 @@ def arguments():
     accuracy.add_arguments(parser)
     pods.add_arguments(parser)
     large.add_arguments(parser)
-    args = parser.parse_args()
+    real.add_arguments(parser)
+    args = parser.parse_intermixed_args()
+    end = args.names.index("real") + 1 if "real" in args.names else len(args.names)
+    args.names, args.files = args.names[:end], [pathlib.Path(word) for word in args.names[end:]]
+    if unknown := [name for name in args.names if name not in WORKLOADS]:
+        parser.error(f"there is no benchmark named {unknown[0]}. Choose from {', '.join(WORKLOADS)}.")
+    if "real" in args.names and not args.files:
+        parser.error("name at least one log file after `real`, as in `scripts/bench real app.log`.")
+    if "real" not in args.names and (args.columns or args.hours is not None):
+        parser.error("--columns and --hours apply only to the `real` benchmark.")
     args.oklog = args.oklog or args.build / "cmd/oklog/oklog"
+    args.victoria_logs = args.victoria_logs and args.victoria_logs.absolute()  # Otherwise, ./NAME is looked up in PATH.
     args.data = args.data or args.build / "bench/data"
     args.way = "keep" if args.keep_digits else "vary"
     return args
