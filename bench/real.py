@@ -48,6 +48,7 @@ class Trial:
     queries: list[Question]
     facts: Facts
     sides: dict[str, Side]
+    stored_at: float  # This is the monotonic time at which all lines had reached the stores.
     figures: dict[str, dict[str, float]] = dataclasses.field(default_factory=dict)  # The keys are the row and the server.
 
     def measure(self, row: str, figure: Callable[[Side], float]) -> None:
@@ -81,30 +82,36 @@ def load(args: argparse.Namespace, stack: contextlib.ExitStack, logs: real_logs.
             report.progress(f"{logs.name}: sending request {number:,}")
         for push in pending:
             push.result()
-    return Trial(logs.name, len(logs.lines), *logs.sizes(args.work / "lines.zst"), logs.span(), *real_queries.choose(logs), sides)
+    sizes, (queries, facts) = logs.sizes(args.work / "lines.zst"), real_queries.choose(logs)
+    for side in sides.values():
+        side.nodes[0].settle()
+    if PEER in sides:
+        sides[PEER].get("/internal/force_flush")  # This makes the buffered lines searchable.
+    return Trial(logs.name, len(logs.lines), *sizes, logs.span(), queries, facts, sides, time.monotonic())
 
 
-def unmerged_partitions(node: Node) -> int:
-    """Counts the partitions that the store may still merge. The result depends only on the files' ages, so the time
-    spent waiting for one node also counts for all the others."""
+def may_merge(node: Node) -> bool:
+    """Returns true if a partition has several files and has changed recently. The result depends only on the files' ages,
+    so the time spent waiting for one node also counts for all the others."""
     written: dict[str, list[float]] = collections.defaultdict(list)
     try:
         for file in node.segments():
             written[file.name.rpartition("-")[0]].append(file.stat().st_mtime)
     except FileNotFoundError:
-        return 1  # A merge has just replaced the file.
-    return sum(len(times) > 1 and time.time() - max(times) < MERGES_BEGIN_WITHIN for times in written.values())
+        return True  # A merge has just replaced the file.
+    return any(len(times) > 1 and time.time() - max(times) < MERGES_BEGIN_WITHIN for times in written.values())
 
 
 def wait_for_compaction(trial: Trial, say: Callable[[str], None]) -> None:
+    """Always waits for the stores' merge delay, because they may then also convert a partition's only file to columns."""
     nodes = [side.nodes[0] for side in trial.sides.values() if isinstance(side, Oklog)]
-    begun, reported = time.monotonic(), 0.0
-    while left := sum(map(unmerged_partitions, nodes)):
-        if time.monotonic() - begun > MERGES_END_WITHIN:
+    report_at = 0.0
+    while (waited := time.monotonic() - trial.stored_at) < MERGES_BEGIN_WITHIN or any(map(may_merge, nodes)):
+        if waited > MERGES_END_WITHIN:
             raise SystemExit(f"The stores are still merging {trial.name} after an hour, so the benchmark stops.")
-        if not reported or time.monotonic() - reported >= REPORT_EVERY:
-            say(f"{trial.name}: waiting for compaction, which begins two minutes after the last line (partitions left: {left})")
-            reported = time.monotonic()
+        if waited >= report_at:
+            say(f"{trial.name}: waiting for compaction, which begins two minutes after loading ({waited:.0f} s have passed)")
+            report_at = waited + REPORT_EVERY
         time.sleep(1)
     if PEER in trial.sides:
         peer = trial.sides[PEER].nodes[0]
@@ -117,10 +124,6 @@ def disk_bytes(side: Side) -> int:
 
 
 def measure_ingestion(args: argparse.Namespace, trial: Trial, say: Callable[[str], None]) -> None:
-    for name, side in trial.sides.items():
-        side.nodes[0].settle()
-        if name == PEER:
-            side.get("/internal/force_flush")  # This makes the buffered lines searchable.
     if not args.quick:
         wait_for_compaction(trial, say)
         trial.on_all(lambda side: wait_until_idle(side.nodes[0], 2))
@@ -140,7 +143,7 @@ def check(trial: Trial, query: Question, bodies: dict[str, bytes]) -> None:
         first, *others = (json.loads(body)["by"] for body in ours.values())
         report.check(all(other == first for other in others), f"real, {trial.name}: the levels depend on -store.columns")
     if PEER in bodies and query.is_right is count and (found := int(json.loads(bodies[PEER])["n"])) != fact["lines"]:
-        note = (f"{trial.name}: VictoriaLogs finds {found:,} lines instead of {fact['lines']:,} for {query.parameters['q']}, "
+        note = (f"{trial.name}: VictoriaLogs finds {found:,} lines instead of {fact['lines']:,} for `{query.parameters['q']}`, "
                 "because it matches whole words in fields and labels")
         if note not in report.disagreements:
             report.disagree(note)

@@ -39,9 +39,9 @@ class RealBenchmark(unittest.TestCase):
         texts = (json.dumps(line(i) + "\n\tat Main.java") for i in range(1000))
         self.write("shop.tsv", "".join(f"{i * 5_000_000}\tservice_name=s{i % 3},pod=p\t{text}\n"
                                        for i, text in enumerate(texts)).encode())
-        done = self.bench("app.log.1.gz", "db.log", "shop.tsv", "--columns", "on", "off", "--hours", "3")
+        done = self.bench("app.log.1.gz", "db.log", "shop.tsv", "--columns", "all", "on", "--hours", "3")
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        self.assertIn("| Measurement | oklog `on` | oklog `off` | oklog `on` / oklog `off` |", done.stdout)
+        self.assertIn("| Measurement | oklog `all` | oklog `on` | oklog `all` / oklog `on` |", done.stdout)
         self.assertRegex(done.stdout, r"\*\*shop: \S+ MB, 1,000 lines, 2 hours\*\*")
         self.assertRegex(done.stdout, r"\*\*2 files: \S+ MB, 1,005 lines, 3 hours\*\*")
         self.assertIn("(`retried`, in 9.8% of lines", done.stdout)
