@@ -97,6 +97,7 @@ TEST_CASE("warnings: ordinary queries cause none", "[query]") {
                   "ip=10.0.*",
                   "java.lang.*",
                   "/a|b/",
+                  "| ERROR |",
                   "status>=500 status<600",
                   "n>=5 n<=5",
                   "status=500 OR status=502",

@@ -325,7 +325,7 @@ class query_checker {
     const auto search = parse_search_leniently(typed);
     if (!search || find_noted(*search) != nullptr) return;
     const no_match::repair fixed = without_foreign_syntax(typed);
-    if (fixed.reasons.empty()) return check_term(*search, typed);
+    if (fixed.reasons.empty() || !parse_search(fixed.text)) return check_term(*search, typed);
     const std::string& quoted = fixed.reasons.front().values.front().second;
     add("foreign_syntax", quoted.substr(1, quoted.size() - 2), std::string(trim(fixed.text)));
   }
