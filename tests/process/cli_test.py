@@ -466,8 +466,8 @@ class OnATerminal(oklog.Case):
         n.forward(b"ERROR [worker-4] timeout\n")
         said = self.shown("query", "-store", n.api, "timeout", "ERROR", into="stderr")
         self.assertIn(b'for the exact phrase, run: oklog query "timeout ERROR"', said)
-        for typed, flags in (("timeout AND ERROR", b'"timeout" -and "ERROR"'), ("host=n1", b"-where host=n1")):
-            self.assertIn(b"oklog query " + flags, self.shown("query", "-store", n.api, typed, into="stderr", code=1))
+        for typed, flags in (("timeout AND ERROR", b"use -search 'timeout AND ERROR'"), ("host=n1", b"use -where host=n1")):
+            self.assertIn(flags, self.shown("query", "-store", n.api, typed, into="stderr", code=1))
 
     def shown(self, *command, into="stdout", code=0):
         master, slave = pty.openpty()
