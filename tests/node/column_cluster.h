@@ -72,14 +72,15 @@ struct column_cluster : whole_nodes {
       return open_store_segment(disk, config[i].st.log.path, e.name)->footer.has_columnar_blocks();
     });
   }
-  // Returns the notices about columns in `part` of every running node's status, one per line.
+  // Returns the notices about columns and templates in `part` of all nodes' status, one per line.
   std::string said(const char* part) {
     std::string all;
     for (std::size_t i = 0; i < config.size(); ++i) {
       if (!runs(i)) continue;
       const auto status = nlohmann::json::parse(get(i, "/-/status"));
       for (const auto& sentence : status[part]) {
-        if (has(sentence.get<std::string>(), "columns")) all += sentence.get<std::string>() + "\n";
+        const std::string text = sentence.get<std::string>();
+        if (has(text, "columns") || has(text, "templates")) all += text + "\n";
       }
     }
     return all;

@@ -247,13 +247,18 @@ TEST_CASE("K33: a cluster that predates templates does not use them after it rep
   c.lose(replaced);
   c.world.run_for(20s);
   c.start_with(replaced);
-  REQUIRE(c.post(1, "/-/forget?name=" + lost) == 200);
   c.send_json(replaced);
   CHECK(c.writing() == "111");
   CHECK(c.writing("oklog_store_writes_templates") == "000");
   c.config[1].st.templates = true;
   c.start_with(1, true);
+  // The lost store may still return, and it has not learned of the new setting.
+  CHECK(c.writing("oklog_store_writes_templates") == "000");
+  CHECK(has(c.said("notes"), "plain text until store " + lost));
+  REQUIRE(c.post(1, "/-/forget?accept-loss&name=" + lost) == 200);
+  c.world.run_for(15s);
   CHECK(c.writing("oklog_store_writes_templates") == "111");
+  CHECK(c.said("notes").empty());
 }
 
 namespace {
