@@ -170,7 +170,9 @@ outcome encoder::encode_templates(std::string_view text, std::string& frames) {
   if (text.size() > raw_bytes_max) return outcome::too_large;
   const template_text& cut = s.templates.cut(text);
   if (cut.lines.size() > lines_max || !s.variables.make(cut)) return outcome::too_large;
-  if (s.variables.piece_bytes().size() > text.size() / 2) return outcome::irregular;
+  const bool mostly_unique = cut.templates.size() > cut.lines.size() / 2 &&
+                             s.variables.piece_bytes().size() > text.size() / 2;
+  if (mostly_unique) return outcome::irregular;
   s.begin_frames(s.variables, stream_content::templates);
   s.add_variables(cut);
   const block_sizes sizes{template_rules, text.size(), cut.lines.size(), s.variables.pieces()};

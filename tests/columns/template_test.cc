@@ -120,6 +120,12 @@ TEST_CASE_METHOD(template_encoding, "templates: a line has at most 64 variables"
   CHECK(values == 6400);
 }
 
+TEST_CASE_METHOD(template_encoding, "templates: a few long, unique lines do not prevent encoding") {
+  encode(numbered_lines(200, [](int i) {
+    return i % 20 == 0 ? letters_for(i) + std::string(5000, 'x') : "job " + std::to_string(i);
+  }));
+}
+
 TEST_CASE_METHOD(template_encoding, "templates: blocks without variables round-trip") {
   encode(std::string(1000, '\n'));
   // With so many templates, a step takes several bytes.
