@@ -256,7 +256,9 @@ TEST_CASE("L5: a file from a backlog is converted even if there is nothing to me
 
 TEST_CASE("L5: old lines that arrive from several sources are encoded as columns only once",
           "[store]") {
+  metrics_registry registry;
   sorting_store store;
+  store.metrics = store_metrics(registry);
   store.clock.pass(48h);
   for (const std::uint64_t source : {0U, 1U}) store.take(replica_hours(0, 10, source));
   CHECK(count_draft_files(store) == 0);
@@ -276,7 +278,9 @@ TEST_CASE("L5: old lines that arrive from several sources are encoded as columns
 }
 
 TEST_CASE("L5: old lines from a single source are encoded once and are not rewritten", "[store]") {
+  metrics_registry registry;
   sorting_store store;
+  store.metrics = store_metrics(registry);
   store.clock.pass(48h);
   for (const std::uint64_t hour : {0U, 10U, 20U}) store.take(replica_hours(hour, 10, 0));
   CHECK(count_draft_files(store) == 0);
