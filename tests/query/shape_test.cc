@@ -139,8 +139,8 @@ TEST_CASE("shapes: lines that differ only in numbers can have different patterns
   const std::string long_text = "job=a " + std::string(99, 'x') + " is the first of five words ";
   const std::string full = long_text + long_text + long_text + long_text;
   const std::vector<std::pair<std::string, std::string>> cases{
-      {"the request for the basket has ended with 1aError",
-       "the request for the basket has ended with a1Error"},
+      {"the request for the basket has ended with 1a.Error",
+       "the request for the basket has ended with a1.Error"},
       {full + "err=0", full + "err=1"},
       {"10:70:00 worker ERROR the basket could not be written to disk",
        "10:00:00 worker ERROR the basket could not be written to disk"}};

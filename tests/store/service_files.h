@@ -10,12 +10,26 @@
 
 namespace oklog::service_files {
 
-// Writes each batch as one block, which is columnar if `columnar` is true and its lines allow it.
+enum class encoding { text, fields, templates };
+
+// Falls back to a text block if the lines do not allow the encoding.
+inline encoded_block encode(columns::encoder& encoder, const batch& records, encoding how) {
+  std::string frames;
+  const bool encoded =
+      how != encoding::text && records.lengths().empty() &&
+      (how == encoding::fields
+           ? encoder.encode(records.text(), frames)
+           : encoder.encode_templates(records.text(), frames)) == columns::outcome::encoded;
+  return encoded ? encode_columnar_block(frames, records)
+                 : encode_block(records, block_compression_level, {});
+}
+
+// Writes each batch as one block.
 // REQUIRES: each batch has one topic and ascending IDs, the topics are in ascending order, all IDs
 // are within one hour, and `dir` exists.
 inline store_segment write(env::filesystem& fs, const std::string& dir,
                            const std::vector<batch>& blocks, const stream_labels& labels,
-                           bool columnar, std::uint64_t unique = 1) {
+                           encoding how, std::uint64_t unique = 1) {
   auto writer = store_segment_writer::create(fs, dir, {window_of(blocks.front().min()), 0}, {"a"},
                                              format(ulid{1, unique}));
   REQUIRE(writer);
@@ -24,14 +38,10 @@ inline store_segment write(env::filesystem& fs, const std::string& dir,
   column_rules rules;
   columns::encoder encoder(rules, unique);
   for (const batch& records : blocks) {
-    std::string frames;
-    const bool encoded = columnar && records.lengths().empty() &&
-                         encoder.encode(records.text(), frames) == columns::outcome::encoded;
-    encoded_block block = encoded ? encode_columnar_block(frames, records)
-                                  : encode_block(records, block_compression_level, {});
+    encoded_block block = encode(encoder, records, how);
     const auto summary = summarize(block, records);
     REQUIRE(summary);
-    const auto ids = encoded ? encoder.ids() : std::vector<columns::text_span>();
+    const auto ids = block.header.columnar ? encoder.ids() : std::vector<columns::text_span>();
     block_filter filter = build_filter(records.text(), block.bytes.size(), ids);
     set_digest digest;
     records.for_each([&digest](const record_view& r) { digest.add(r); });
@@ -45,6 +55,12 @@ inline store_segment write(env::filesystem& fs, const std::string& dir,
   auto segment = open_store_segment(fs, dir, published->name);
   REQUIRE(segment);
   return std::move(*segment);
+}
+
+inline store_segment write(env::filesystem& fs, const std::string& dir,
+                           const std::vector<batch>& blocks, const stream_labels& labels,
+                           bool columnar, std::uint64_t unique = 1) {
+  return write(fs, dir, blocks, labels, columnar ? encoding::fields : encoding::text, unique);
 }
 
 }  // namespace oklog::service_files

@@ -460,6 +460,44 @@ std::string describe_trial(const trial& asked) {
   return text;
 }
 
+// Holds the same lines in the same blocks twice, once as text and once as templates.
+struct twin_stores {
+  twin_stores(std::uint64_t seed, bool awkward)
+      : for_text(seed),
+        for_templates(seed),
+        text(for_text, awkward, awkward, service_files::encoding::text),
+        templates(for_templates, awkward, awkward, service_files::encoding::templates) {}
+
+  prng for_text;
+  prng for_templates;
+  varied_store text;
+  varied_store templates;
+};
+
+// Checks that each shortcut handles as many template blocks as text blocks. The shortcuts for
+// columns are switched off, because they would handle some of the template blocks first.
+void compare_shortcut_use(const trial_query& asked, twin_stores& twins) {
+  const shortcut_set for_columns{shortcut::probe_columns, shortcut::aggregate_columns,
+                                 shortcut::column_patterns, shortcut::table_from_columns,
+                                 shortcut::selected_rows};
+  const trial_outcome text = asked.run(twins.text.open(), for_columns);
+  const trial_outcome templates = asked.run(twins.templates.open(), for_columns);
+  CHECK(templates.text == text.text);
+  // The filters of columnar blocks treat IDs differently, so they may skip other blocks.
+  const bool same_blocks = templates.stats.blocks_read == text.stats.blocks_read;
+  for (const shortcut s : text.stats.profile.planned.list()) {
+    INFO(name(s));
+    // Other nodes accept only text blocks.
+    if (s == shortcut::copy_block || s == shortcut::row_scan) continue;
+    const std::uint64_t blocks = text.stats.profile.count_of(s);
+    const bool filters = text.stats.profile.planned.has(shortcut::prune_ngrams) ||
+                         text.stats.profile.planned.has(shortcut::prune_list);
+    const std::uint64_t least =
+        filters && !same_blocks ? std::min<std::uint64_t>(blocks, 1) : blocks;
+    CHECK(templates.stats.profile.count_of(s) >= least);
+  }
+}
+
 }  // namespace
 
 TEST_CASE("shortcuts: every shortcut is used, and none changes the result of any kind of query",
@@ -490,6 +528,61 @@ TEST_CASE("shortcuts: every shortcut is used, and none changes the result of any
     const auto s = static_cast<shortcut>(i);
     INFO(name(s) << " must succeed at least once");
     if (!distributed.has(s)) CHECK(all_runs.count_of(s) > 0);
+  }
+}
+
+TEST_CASE("shortcuts: template blocks get the shortcuts of text blocks, with the same results",
+          "[store]") {
+  query_profile all_runs;
+  for (const std::size_t round : {std::size_t{0}, std::size_t{1} + Catch::rngSeed() % 3}) {
+    const std::uint64_t seed = std::uint64_t{Catch::rngSeed()} * 100 + 50 + round;
+    twin_stores twins(seed, round > 0);
+    const opened_store used_before = twins.templates.open();
+    for (const trial& asked : draw_trials(twins.for_templates, twins.templates, round)) {
+      INFO("seed " << seed << ", query: " << describe_trial(asked));
+      const trial_query prepared(asked, twins.templates.erased());
+      trial_comparison(prepared, twins.templates, all_runs).compare_all(used_before);
+      compare_shortcut_use(prepared, twins);
+    }
+  }
+  const shortcut_set unused{shortcut::store_totals,    shortcut::deferred_requests,
+                            shortcut::cached_catalogs, shortcut::copy_block,
+                            shortcut::column_patterns, shortcut::table_from_columns};
+  for (std::size_t i = 0; i < shortcut_count; ++i) {
+    const auto s = static_cast<shortcut>(i);
+    INFO(name(s) << " must succeed at least once");
+    if (!unused.has(s)) CHECK(all_runs.count_of(s) > 0);
+  }
+}
+
+TEST_CASE("shortcuts: words and levels select the lines of a template block without its whole text",
+          "[store]") {
+  test::line_maker maker(1);
+  pod_layouts::pod_lines lines;
+  for (std::uint64_t n = 0; n < 500; ++n) {
+    const char* const form = n % 50 == 0 ? "%T ERROR payment %U was declined with code=7"
+                                         : "%T INFO request %U took %ums";
+    lines.push_back({"web", ulid::make(test::first_ms + n, 1, n), maker.fill(form)});
+  }
+  sim::disk disk;
+  REQUIRE(disk.make_dirs("/s"));
+  stream_labels labels;
+  labels.add(1, std::make_shared<const label_set>(std::vector<label>{{"app", "shop"}}));
+  const opened_store data{{std::make_shared<const store_segment>(
+                              service_files::write(disk, "/s", {pod_layouts::batch_of_lines(lines)},
+                                                   labels, service_files::encoding::templates))},
+                          {}};
+  for (const parameters& params :
+       std::vector<parameters>{{{"q", "declined"}},
+                               {{"where", "level>=warn"}},
+                               {{"search", "level=error OR nosuch"}},
+                               {{"search", "declined OR app=other"}},
+                               {{"search", "(declined OR nosuch) code=7"}}}) {
+    const trial asked{trial_kind::lines, params};
+    INFO(describe_trial(asked));
+    const query_stats stats = trial_query(asked, nullptr).run(data, {}).stats;
+    CHECK(stats.records_matched == 10);
+    CHECK(stats.profile.count_of(shortcut::selected_rows) == 1);
   }
 }
 

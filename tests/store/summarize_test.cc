@@ -47,7 +47,7 @@ void compare_with_page(const batch& records, const std::string& name, const summ
   REQUIRE(listed == expected);
 }
 
-// Checks the summary of the text, both as a text block and as a columnar block.
+// Checks the summary of the text, in each encoding.
 void compare_with_summary(const std::string& text) {
   INFO(text.substr(0, 300));
   const batch records = lines_to_summarize(text);
@@ -61,10 +61,11 @@ void compare_with_summary(const std::string& text) {
                     name.substr(name.find('.') + 1)});
     }
   });
-  for (const bool columnar : {false, true}) {
+  using service_files::encoding;
+  for (const encoding how : {encoding::text, encoding::fields, encoding::templates}) {
     sim::disk disk;
     REQUIRE(disk.make_dirs("/s"));
-    const store_segment segment = service_files::write(disk, "/s", {records}, {}, columnar);
+    const store_segment segment = service_files::write(disk, "/s", {records}, {}, how);
     for (const std::string& name : names) {
       if (is_summarized(name)) compare_with_page(records, name, **segment.summaries->find(name));
     }

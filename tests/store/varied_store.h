@@ -29,8 +29,11 @@ class varied_store {
  public:
   static constexpr std::uint64_t hours = 6;
 
-  // With `awkward_labels`, some streams have unknown labels, several label sets or CSV columns.
-  varied_store(prng& random, bool awkward_labels, bool with_erasure) : random_(random) {
+  // With `awkward_labels`, some streams have unknown labels, several label sets or CSV columns. If
+  // `only` is given, all blocks in the files have that encoding, and no record has a line feed.
+  varied_store(prng& random, bool awkward_labels, bool with_erasure,
+               std::optional<service_files::encoding> only = {})
+      : random_(random), only_(only) {
     REQUIRE(disk_.make_dirs("/s"));
     do {
       labels_ = make_pod_labels(random, services, awkward_labels);
@@ -95,6 +98,11 @@ class varied_store {
     return unknown && several && csv;
   }
 
+  service_files::encoding encoding_for(bool columnar) const {
+    using service_files::encoding;
+    return only_.value_or(columnar ? encoding::fields : encoding::text);
+  }
+
   // The lines either fall within the first seconds of the hour or are spread over all of it.
   pod_lines next_hour(content kind = content::varied) {
     pod_lines lines = make_pod_lines(random_, services, hour_lines);
@@ -104,6 +112,7 @@ class varied_store {
     for (pod_line& line : lines) {
       const std::uint64_t ms = begin_ms + (line.id.ms() - test::first_ms) * stretch;
       line.id = ulid::make(ms, line.id.stream(), line.id.seq());
+      if (only_) std::ranges::replace(line.text, '\n', ' ');
       if (line.service() == services - 1) line.topic = "api";
       if (kind == content::one_topic) line.topic = "web";
       if (kind != content::one_pattern) continue;
@@ -180,12 +189,9 @@ class varied_store {
     columns::encoder encoder(rules, 1);
     shape_collector patterns;
     for (const batch& records : cut_by_time(lines)) {
-      std::string frames;
-      const bool encoded = columnar && records.lengths().empty() &&
-                           encoder.encode(records.text(), frames) == columns::outcome::encoded;
-      encoded_block block = encoded ? encode_columnar_block(frames, records)
-                                    : encode_block(records, block_compression_level, {});
-      if (!encoded) add_status_values(block, records);
+      encoded_block block = service_files::encode(encoder, records, encoding_for(columnar));
+      const bool encoded = block.header.columnar;
+      if (only_ || !encoded) add_status_values(block, records);
       const auto ids = encoded ? encoder.ids() : std::vector<columns::text_span>();
       block_filter filter = build_filter(records.text(), block.bytes.size(), ids);
       set_digest digest;
@@ -227,7 +233,8 @@ class varied_store {
       if (blocks[at->second].records() == block_lines) filling.erase(at);
     }
     files_.push_back(
-        service_files::write(disk_, "/s", blocks, labels_, columnar, files_.size()).name);
+        service_files::write(disk_, "/s", blocks, labels_, encoding_for(columnar), files_.size())
+            .name);
   }
 
   block_ref block_in_memory(const pod_lines& lines) const {
@@ -273,6 +280,7 @@ class varied_store {
   }
 
   prng& random_;
+  std::optional<service_files::encoding> only_;
   stream_labels labels_;
   std::uint64_t hours_written_ = 0;
   pod_lines lines_;
