@@ -1,5 +1,6 @@
 #include "query/fields/loose_json.h"
 
+#include <algorithm>
 #include <cstdint>
 
 #include "oklog/base/text.h"
@@ -109,6 +110,10 @@ class json_mender {
 
   void write_string(std::string_view text) {
     out_ += '"';
+    const auto is_plain = [](char c) { return c != '"' && c != '\\'; };
+    const std::string_view plain(text.begin(), std::ranges::find_if_not(text, is_plain));
+    out_ += plain;
+    text.remove_prefix(plain.size());
     while (!text.empty()) {
       const char c = text.front();
       text.remove_prefix(1);

@@ -7,7 +7,6 @@
 #ifdef __SSE2__
 #include <emmintrin.h>
 #endif
-#include "oklog/base/find_bytes.h"
 #include "oklog/base/text.h"
 
 namespace oklog {
@@ -47,16 +46,34 @@ maskable_bits maskable_bits_at(const char* at) {
   return bits;
 }
 
+// Finds the first line feed, colour sequence, "rro" or "xce". A word with a digit is a variable
+// unless it names an exception, and is_exception_name() requires one of the last two strings.
+std::size_t find_unmaskable(std::string_view text) {
+  std::size_t at = 0;
+#ifdef __SSE2__
+  const auto has = [&](std::size_t offset, char c) {
+    const auto* const bytes = reinterpret_cast<const __m128i*>(text.data() + at + offset);
+    return _mm_cmpeq_epi8(_mm_loadu_si128(bytes), _mm_set1_epi8(c));
+  };
+  for (; at + 2 + 16 <= text.size(); at += 16) {
+    const __m128i found = has(0, '\n') | has(0, '\x1b') |
+                          (has(0, 'r') & has(1, 'r') & has(2, 'o')) |
+                          (has(0, 'x') & has(1, 'c') & has(2, 'e'));
+    if (_mm_movemask_epi8(found) != 0) break;
+  }
+#endif
+  for (; at < text.size(); ++at) {
+    const char c = text[at];
+    if (c == '\n' || c == '\x1b') break;
+    if ((c == 'r' || c == 'x') && text.substr(at + 1, 2) == (c == 'r' ? "ro" : "ce")) break;
+  }
+  return at;
+}
+
 }  // namespace
 
-// A word with a digit is a variable, unless it names an exception (see is_exception_name()) or the
-// digit belongs to a colour sequence.
 std::size_t maskable_size(std::string_view text) {
-  static const byte_finder error_name("rror");
-  static const byte_finder exception_name("xception");
-  const std::string_view head = text.substr(0, masked_bytes_max);
-  const std::size_t end = std::min({head.size(), head.find('\n'), head.find('\x1b'),
-                                    error_name.find(head), exception_name.find(head)});
+  const std::size_t end = find_unmaskable(text.substr(0, masked_bytes_max));
   if (end == text.size() || text[end] == '\n') return end;
   const std::size_t space = text.rfind(' ', end);
   return space == text.npos ? 0 : space;

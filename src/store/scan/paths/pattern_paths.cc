@@ -1,6 +1,7 @@
 // These access paths compute the patterns of a block's lines without parsing each line.
 #include <numeric>
 
+#include "oklog/base/text.h"
 #include "store/scan/block_shapes.h"
 #include "store/scan/columns/column_shapes.h"
 #include "store/scan/paths/access_path.h"
@@ -72,10 +73,19 @@ class cached_patterns final : public access_path {
       TRY_LET(std::optional<std::string> found, shapes_from_columns(view, lines));
       if (found) return std::move(*found);
     }
-    TRY(view.text());
-    TRY_LET(const batch records, view.records());
+    TRY_LET(std::string_view text, view.text());
     const scan_timer timed = view.time(&query_stats::search_time);
-    return block_shapes::encode(records);
+    if (!view.records_are_lines()) {
+      TRY_LET(const batch records, view.records());
+      return block_shapes::encode(records);
+    }
+    // Splitting the text avoids copying it and decoding the IDs.
+    block_shapes::encoder shapes;
+    std::vector<std::uint32_t> kinds;
+    while (!text.empty()) kinds.push_back(shapes.kind_of(take_until(text, '\n'), false));
+    if (kinds.size() != view.ref().records)
+      return fail(errc::corruption, "a block's number of lines differs from its number of records");
+    return shapes.finish(kinds);
   }
 
   std::optional<group_reader> reader_;
