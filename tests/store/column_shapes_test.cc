@@ -9,6 +9,7 @@
 #include "oklog/base/bytes.h"
 #include "oklog/base/text.h"
 #include "store/scan/columns/shape_plan.h"
+#include "store/scan/shape_memo.h"
 
 using namespace oklog;
 
@@ -101,4 +102,23 @@ TEST_CASE("patterns: only a few columns affect the patterns of typical lines", "
   CHECK(deciding(R"(ts=%T msg="%m" err="%m" pod=%s)") == "msg err ");
   CHECK(deciding(R"(%i - - [%A +0000] "%M %p HTTP/1.1" %c %d "-" "x" pod=%s)") ==
         "method path status ");
+}
+
+TEST_CASE("patterns: a line's cached pattern is the same as the pattern computed from its text",
+          "[store]") {
+  test::line_maker maker(56);
+  shape_memo memo;
+  std::vector<std::pair<std::string, std::uint32_t>> numbered;
+  for (int round = 0; round < 1000; ++round) {
+    std::vector<std::string> lines{maker.line(test::line_style::hostile)};
+    for (const char* const form :
+         {"%T %l job %s of %i took %ums id=%h, and then %m %u %s", "got S%1Error", "<%1>up",
+          "method=GET status=%c", "msg=up err=%1", R"(a {"level":%10})",
+          R"(%i - - [%A +0000] "GET /a HTTP/1.1" %c %b "-" "x")"}) {
+      lines.push_back(maker.fill(form));
+    }
+    for (const std::string& line : lines) numbered.emplace_back(line, memo.number_of(line));
+  }
+  const std::vector<line_shape> shapes = memo.shapes();
+  for (const auto& [line, number] : numbered) REQUIRE(shapes[number].text == shape_of(line));
 }

@@ -18,10 +18,12 @@ constexpr std::size_t mask_step = 64;
 // Each mask has one bit for each of `mask_step` bytes.
 struct maskable_bits {
   std::uint64_t digits = 0;
-  std::uint64_t letters = 0;  // Hyphens count as letters.
+  std::uint64_t letters = 0;
 };
 
-maskable_bits maskable_bits_at(const char* at) {
+maskable_bits maskable_bits_at(const char* at, masked_letters which) {
+  const char fold = which == masked_letters::lower_case ? 0 : 0x20;
+  const char hyphen = which == masked_letters::lower_case ? 'a' : '-';
   maskable_bits bits;
 #ifdef __SSE2__
   for (std::size_t i = 0; i < mask_step; i += 16) {
@@ -31,8 +33,8 @@ maskable_bits maskable_bits_at(const char* at) {
                            _mm_cmplt_epi8(of, _mm_set1_epi8(above)));
     };
     const __m128i letters =
-        _mm_or_si128(between(_mm_or_si128(bytes, _mm_set1_epi8(0x20)), 'a' - 1, 'z' + 1),
-                     _mm_cmpeq_epi8(bytes, _mm_set1_epi8('-')));
+        _mm_or_si128(between(_mm_or_si128(bytes, _mm_set1_epi8(fold)), 'a' - 1, 'z' + 1),
+                     _mm_cmpeq_epi8(bytes, _mm_set1_epi8(hyphen)));
     const __m128i digits = between(bytes, '0' - 1, '9' + 1);
     bits.digits |= static_cast<std::uint64_t>(_mm_movemask_epi8(digits)) << i;
     bits.letters |= static_cast<std::uint64_t>(_mm_movemask_epi8(letters)) << i;
@@ -40,7 +42,8 @@ maskable_bits maskable_bits_at(const char* at) {
 #else
   for (std::size_t i = 0; i < mask_step; ++i) {
     bits.digits |= std::uint64_t{is_digit(at[i])} << i;
-    bits.letters |= std::uint64_t{is_letter(at[i]) || at[i] == '-'} << i;
+    bits.letters |=
+        std::uint64_t{((at[i] | fold) >= 'a' && (at[i] | fold) <= 'z') || at[i] == hyphen} << i;
   }
 #endif
   return bits;
@@ -79,14 +82,14 @@ std::size_t maskable_size(std::string_view text) {
   return space == text.npos ? 0 : space;
 }
 
-std::string_view mask_words(std::string_view text, std::string& buffer) {
-  constexpr std::size_t half = masked_bytes_max + 2 * mask_step;
-  buffer.resize(2 * half);
+std::string_view mask_words(std::string_view text, masked_letters which, std::string& buffer) {
+  const std::size_t half = text.size() + 2 * mask_step;
+  if (buffer.size() < 2 * half) buffer.resize(2 * half);
   char* const padded = buffer.data() + half;
   std::memset(padded + text.copy(padded, text.size()), 0, mask_step);
   char* out = buffer.data();
   for (std::size_t at = 0; at < text.size();) {
-    const maskable_bits bits = maskable_bits_at(padded + at);
+    const maskable_bits bits = maskable_bits_at(padded + at, which);
     const std::uint64_t gaps = ~(bits.digits | bits.letters);
     // A run that crosses the end of this step is left for the next step.
     const std::size_t whole = gaps == 0 ? mask_step : std::bit_width(gaps);

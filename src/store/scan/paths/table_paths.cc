@@ -188,7 +188,6 @@ maybe_declined shaped_block::fill_from_rows(const row_batch& rows) {
     return rows.text.substr(rows.rows[i].hit.begin, rows.rows[i].hit.size);
   };
   field_reader reader;
-  block_shapes::encoder shapes;
   const bool names_services = stated_service().may_be_in(rows.text);
   block_.lines.reserve(rows.rows.size());
   for (std::size_t i = 0; i < rows.rows.size(); ++i) {
@@ -198,10 +197,10 @@ maybe_declined shaped_block::fill_from_rows(const row_batch& rows) {
       const record_origin origin = block_.sources[source].origin;
       source = with_service(source, source_of(origin, text_of(i), reader).service);
     }
-    block_.lines.push_back({row.id, source, shapes.kind_of(text_of(i), true)});
+    block_.lines.push_back({row.id, source, memo_.number_of(text_of(i))});
     ++totals_[row.topic].lines;
   }
-  (void)block_shapes(encoded_.emplace(shapes.finish({}))).list(block_.shapes);
+  block_.shapes = memo_.shapes();
   block_.read = [text_of](std::span<const std::uint32_t> some) -> result<shaped_lines::texts> {
     shaped_lines::texts texts(some.size());
     std::ranges::transform(some, texts.begin(), text_of);
