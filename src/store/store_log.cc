@@ -1059,21 +1059,23 @@ bool store_log::at_rest(const partition& where, const partition_state& state) co
 }
 
 // Returns the window before which small segments are written as drafts, or 0 for none (rule L5).
-// If most of the old partitions that changed recently have several segments, old lines are arriving
-// from several sources, so the next segments will probably be merged too.
+// If many of the old partitions that changed recently have several segments, old lines are arriving
+// from several sources. Further segments up to the newest of these hours will then be merged too.
 std::uint64_t store_log::drafts_below() const {
   constexpr std::size_t evidence_min = 8;  // A few late lines are not a sign of a bulk load.
   const std::uint64_t first_fresh = oldest_window(clock_->now(), std::chrono::hours(1));
   const boot_time now = clock_->boot();
+  std::uint64_t reached = 0;
   std::size_t changed = 0;
   std::size_t fragmented = 0;
   for (const auto& [where, state] : partitions_) {
     if (where.window >= first_fresh) break;
     if (now - state.changed >= config_.compact.quiet) continue;
+    reached = where.window + 1;
     ++changed;
     if (state.members.size() > 1) ++fragmented;
   }
-  return fragmented >= evidence_min && 2 * fragmented > changed ? first_fresh : 0;
+  return fragmented >= evidence_min && 4 * fragmented > changed ? reached : 0;
 }
 
 std::optional<compact_job> store_log::begin_compact(bool busy, std::uint64_t room) {

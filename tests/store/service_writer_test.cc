@@ -254,19 +254,20 @@ TEST_CASE("L5: a file from a backlog is converted even if there is nothing to me
   store.check_records();
 }
 
-TEST_CASE("L5: old lines that arrive from several sources are encoded as columns only once",
+TEST_CASE("L5: further files for old partitions are encoded as columns only by the merge",
           "[store]") {
   metrics_registry registry;
   sorting_store store;
   store.metrics = store_metrics(registry);
   store.clock.pass(48h);
   for (const std::uint64_t source : {0U, 1U}) store.take(replica_hours(0, 10, source));
+  store.take(replica_hours(10, 4, 0));  // The first file of a partition may remain the only one.
   CHECK(count_draft_files(store) == 0);
   const double earlier_text = text_bytes_of_replicas(store.taken);
   REQUIRE(store.metrics.columnar_bytes.value() == earlier_text);
 
-  for (const std::uint64_t source : {0U, 1U, 2U}) store.take(replica_hours(10, 4, source));
-  CHECK(count_draft_files(store) == 12);
+  for (const std::uint64_t source : {1U, 2U}) store.take(replica_hours(10, 4, source));
+  CHECK(count_draft_files(store) == 8);
   CHECK(store.metrics.columnar_bytes.value() == earlier_text);
   store.check_records();
 
@@ -292,10 +293,10 @@ TEST_CASE("L5: old lines from a single source are encoded once and are not rewri
 TEST_CASE("L5: only small files of old lines are drafts, and no draft remains at rest", "[store]") {
   sorting_store store;
   store.clock.pass(48h);
-  for (const std::uint64_t source : {0U, 1U}) store.take(replica_hours(0, 10, source));
+  for (const std::uint64_t source : {0U, 1U}) store.take(replica_hours(30, 10, source));
   std::size_t drafts = 0;
   SECTION("a draft that has nothing to be merged with is converted, also after a restart") {
-    store.take(replica_hours(46, 1, 0));
+    store.take(replica_hours(29, 1, 0));
     drafts = 1;
     if (GENERATE(false, true)) {
       REQUIRE(store.open(store.disk));
@@ -304,19 +305,19 @@ TEST_CASE("L5: only small files of old lines are drafts, and no draft remains at
     }
   }
   SECTION("the current and the previous hour get no drafts") {
-    store.take(replica_hours(47, 2, 0));
+    for (const std::uint64_t source : {0U, 1U}) store.take(replica_hours(47, 2, source));
   }
   SECTION("a large file is not a draft") {
-    store.take(replica_hours(10, 1, 0, 15'000));
+    store.take(replica_hours(35, 1, 2, 15'000));
   }
   SECTION("drafts end after a pause") {
     store.clock.pass(2min);
-    store.take(replica_hours(10, 1, 0));
+    store.take(replica_hours(35, 1, 2));
   }
-  SECTION("drafts end when most partitions have a single file") {
-    store.take(replica_hours(10, 10, 0));
-    store.take(replica_hours(20, 10, 0));
-    drafts = 10;
+  SECTION("drafts end when few partitions have several files") {
+    store.take(replica_hours(0, 30, 0));
+    store.take(replica_hours(35, 1, 2));
+    drafts = 30;
   }
   CHECK(count_draft_files(store) == drafts);
   settle_all_hours(store);
