@@ -88,6 +88,10 @@ class Erase(oklog.Case):
         self.assertEqual(stat.S_IMODE(os.stat(path).st_mode), 0o600)
         self.assertNotIn("user=1042", self.n.log())
 
+    def test_a_single_erased_line_is_described_in_the_singular(self):
+        self.start()
+        self.assertIn("Erased 1 line. It no longer appears", self.erase("-q", "user=1042 paid 10", "-yes"))
+
     def test_the_preview_shows_matching_lines_and_reports_similar_lines_that_would_remain(self):
         self.start()
         self.n.forward(b"GET /cart?user=1042\nGET /pay?user=1042\n")

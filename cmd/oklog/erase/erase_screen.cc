@@ -189,9 +189,10 @@ std::string erase_preview_screen(const api::erase_preview& preview, bool dry_run
 
 std::string erase_done_screen(const api::erase_confirmation& done) {
   std::string out = "\nErased " + erased_lines_text(done.lines) + ".";
-  if (done.lines > 0)
-    out +=
-        " They no longer appear in query results and will be removed from disk in the background.";
+  if (done.lines > 0) {
+    out += done.lines == 1 ? " It no longer appears" : " They no longer appear";
+    out += " in query results and will be removed from disk in the background.";
+  }
   out += "\n";
   for (const std::string& node : done.untold) {
     out +=
