@@ -433,7 +433,8 @@ TEST_CASE("templates: a text file without fields is converted after a backlog", 
   consume_job job =
       store.log().begin_consume(std::move(inputs), {{store.log().store_id()}, 1}, true);
   job.run();
-  REQUIRE(store.log().end_consume(std::move(job)));
+  const auto consumed = store.log().end_consume(std::move(job));
+  REQUIRE(consumed);
   CHECK(store.has_only('t'));
   store.settle();
   CHECK(store.forms() == "T");

@@ -223,7 +223,7 @@ test("lines: Home shows the first line even if that line has arrived but has not
   await w.page.mouse.wheel(0, -2500);
   const sendOlderLines = await requested;
   const frames = await w.page.evaluateHandle(() => {
-    const [request, held] = [window.requestAnimationFrame, [] as FrameRequestCallback[]];
+    const [request, held] = [window.requestAnimationFrame.bind(window), [] as FrameRequestCallback[]];
     window.requestAnimationFrame = (draw) => held.push(draw);
     return { release: () => void held.map((draw) => (window.requestAnimationFrame = request)(draw)) };
   });
