@@ -26,8 +26,9 @@ MAY = {
     "forward": {"base", "record", "segment", "env/fs.h", "env/clock.h"},
     "input": {"base", "record", "env", "loss", "query", "grep", "http", "intake/event_time.h", "intake/logfmt.h",
               "intake/sender_clock.h", "intake/time_of_day.h", "intake/unpack.h"},
-    "grep": {"base", "record", "query", "columns", "env/fs.h"},
-    "intake": {"base", "record", "query", "grep"},
+    "decode": {"base"},
+    "grep": {"base", "decode", "record", "query", "columns", "env/fs.h"},
+    "intake": {"base", "record", "query", "decode", "grep"},
     "cluster": {"base"},
     "access": {"base", "record"},
     "document": {"base"},
@@ -77,7 +78,7 @@ ONLY = {
     r"<(protozero/|snappy|lz4frame)": lambda f: f.startswith("src/intake/"),
     r"<nghttp2/": lambda f: f == "src/http/http2_session.cc",
     r"<expat": lambda f: f.startswith("src/features/bucket/"),
-    r"<zlib": lambda f: f.startswith(("src/grep/", "src/output/")),
+    r"<zlib": lambda f: f.startswith(("src/decode/", "src/output/")),
 }
 OURS = re.compile(r'^\s*#include "(?:oklog/)?((?:features/|testing/)?[^/"]+)/([^"]+)"', re.M)
 ROOM = re.compile(r'^\s*#include "([a-z]+)/([a-z]+)/[a-z_]+\.h"', re.M)

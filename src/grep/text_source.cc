@@ -4,7 +4,8 @@
 #include <cstring>
 #include <optional>
 
-#include "grep/packings.h"
+#include "oklog/decode/decoders.h"
+#include "oklog/decode/packings.h"
 #include "oklog/grep/decoders.h"
 
 namespace oklog::grep {
@@ -73,7 +74,7 @@ std::uint32_t little_endian(std::string_view bytes) {
   return n;
 }
 
-error refuse(const unread_packing& p, bool inside) {
+error refuse(const decode::unread_packing& p, bool inside) {
   return fail(errc::invalid,
               std::string(inside ? "the decompressed content is " : "the file is ").append(p.name) +
                   ", which oklog cannot read. Try: " + std::string(p.reader) +
@@ -83,9 +84,9 @@ error refuse(const unread_packing& p, bool inside) {
 }  // namespace
 
 packing packing_of(std::string_view first) {
-  if (unread_packing_of(first)) return packing::other;
+  if (decode::unread_packing_of(first)) return packing::other;
   if (first.starts_with("\x1f\x8b")) return packing::gzip;
-  if (utf16_order_of(first)) return packing::utf16;
+  if (decode::utf16_order_of(first)) return packing::utf16;
   if (first.size() < 4) return packing::plain;
   constexpr std::uint32_t zstd_frame = 0xfd2fb528;
   constexpr std::uint32_t skippable_frame = 0x184d2a50;  // to ...5f
@@ -108,15 +109,15 @@ result<std::unique_ptr<byte_input>> unpack(std::unique_ptr<byte_input> packed,
       case packing::plain:
         return std::unique_ptr<byte_input>(std::move(whole));
       case packing::utf16:
-        return make_utf16_decoder(std::move(whole));
+        return decode::make_utf16_decoder(std::move(whole));
       case packing::gzip:
-        packed = make_gzip_decoder(std::move(whole));
+        packed = decode::make_gzip_decoder(std::move(whole));
         break;
       case packing::zstd:
         packed = make_zstd_decoder(std::move(whole), columnar);
         break;
       case packing::other:
-        return refuse(*unread_packing_of(first), layer > 0);
+        return refuse(*decode::unread_packing_of(first), layer > 0);
     }
   }
   return fail(errc::invalid,

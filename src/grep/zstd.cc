@@ -49,7 +49,7 @@ class zstd_decoder final : public byte_input {
       : packed_(std::move(packed)),
         columnar_(columnar),
         in_([this](char* out, std::size_t size) { return packed_->read(out, size); },
-            packed_bytes_read),
+            decode::packed_bytes_read),
         context_(ZSTD_createDCtx()) {
     ASSERT(context_ != nullptr, "memory for zstd");
   }

@@ -6,11 +6,11 @@
 #include <string>
 #include <string_view>
 
-#include "oklog/grep/text_source.h"
+#include "oklog/decode/byte_input.h"
 
 namespace oklog::intake {
 
-class memory_input final : public grep::byte_input {
+class memory_input final : public decode::byte_input {
  public:
   // `text` must outlive this object.
   explicit memory_input(std::string_view text) : text_(text) {}
@@ -21,14 +21,14 @@ class memory_input final : public grep::byte_input {
 };
 
 // Reads all remaining input. Fails with errc::no_space if it exceeds `bytes_max`.
-result<std::string> read_whole(grep::byte_input& from, std::uint64_t bytes_max);
+result<std::string> read_whole(decode::byte_input& from, std::uint64_t bytes_max);
 
 inline constexpr std::string_view lz4_magic = "\x04\x22\x4d\x18";
 // The first chunk of snappy's framing format.
 inline constexpr std::string_view snappy_magic{"\xff\x06\0\0sNaPpY", 10};
 
-std::unique_ptr<grep::byte_input> make_lz4_decoder(std::string_view packed);
-std::unique_ptr<grep::byte_input> make_snappy_decoder(std::string_view packed);
+std::unique_ptr<decode::byte_input> make_lz4_decoder(std::string_view packed);
+std::unique_ptr<decode::byte_input> make_snappy_decoder(std::string_view packed);
 
 // Little-endian. REQUIRES: bytes.size() <= 4.
 constexpr std::uint32_t little_endian(std::string_view bytes) {

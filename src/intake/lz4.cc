@@ -10,7 +10,7 @@ error lz4_damage(const char* what) {
   return fail(errc::invalid, std::string("lz4: ") + what);
 }
 
-class lz4_decoder final : public grep::byte_input {
+class lz4_decoder final : public decode::byte_input {
  public:
   explicit lz4_decoder(std::string_view packed) : rest_(packed) {
     LZ4F_dctx* made = nullptr;
@@ -46,7 +46,7 @@ class lz4_decoder final : public grep::byte_input {
 
 }  // namespace
 
-std::unique_ptr<grep::byte_input> make_lz4_decoder(std::string_view packed) {
+std::unique_ptr<decode::byte_input> make_lz4_decoder(std::string_view packed) {
   return std::make_unique<lz4_decoder>(packed);
 }
 

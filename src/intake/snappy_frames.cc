@@ -37,7 +37,7 @@ error snappy_damage(const char* what) {
   return fail(errc::invalid, std::string("snappy: ") + what);
 }
 
-class snappy_decoder final : public grep::byte_input {
+class snappy_decoder final : public decode::byte_input {
  public:
   explicit snappy_decoder(std::string_view packed) : rest_(packed) {}
 
@@ -93,7 +93,7 @@ class snappy_decoder final : public grep::byte_input {
 
 }  // namespace
 
-std::unique_ptr<grep::byte_input> make_snappy_decoder(std::string_view packed) {
+std::unique_ptr<decode::byte_input> make_snappy_decoder(std::string_view packed) {
   return std::make_unique<snappy_decoder>(packed);
 }
 

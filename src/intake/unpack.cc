@@ -7,6 +7,7 @@
 
 #include "intake/decoders.h"
 #include "oklog/base/ascii.h"
+#include "oklog/decode/decoders.h"
 #include "oklog/grep/decoders.h"
 
 namespace oklog::intake {
@@ -19,13 +20,15 @@ constexpr std::string_view zstd_magic = "\x28\xb5\x2f\xfd";
 
 constexpr std::size_t first_bytes = std::size_t{64} * 1024;  // In bytes of decompressed text.
 
-std::unique_ptr<grep::byte_input> open_packed(std::string_view packing, std::string_view packed) {
+std::unique_ptr<decode::byte_input> open_packed(std::string_view packing, std::string_view packed) {
   auto from = std::make_unique<memory_input>(packed);
-  if (packing == "gzip" || packing == "x-gzip") return grep::make_gzip_decoder(std::move(from));
+  if (packing == "gzip" || packing == "x-gzip") return decode::make_gzip_decoder(std::move(from));
   if (packing == "zstd") {
     return grep::make_zstd_decoder(std::move(from), grep::columnar_blocks::refuse);
   }
-  if (packing == "deflate" || packing == "zlib") return grep::make_deflate_decoder(std::move(from));
+  if (packing == "deflate" || packing == "zlib") {
+    return decode::make_deflate_decoder(std::move(from));
+  }
   if (packing == "lz4") return make_lz4_decoder(packed);
   // Many clients declare "snappy" but send the framed format.
   const bool frames = packing == "snappy" && packed.starts_with(snappy_magic);
@@ -111,7 +114,7 @@ result<std::size_t> memory_input::read(char* out, std::size_t size) {
   return n;
 }
 
-result<std::string> read_whole(grep::byte_input& from, std::uint64_t bytes_max) {
+result<std::string> read_whole(decode::byte_input& from, std::uint64_t bytes_max) {
   std::string out;
   while (true) {
     const std::size_t before = out.size();

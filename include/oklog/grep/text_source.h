@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "oklog/decode/byte_input.h"
 #include "oklog/env/fs.h"
 
 namespace oklog::grep {
@@ -17,16 +18,7 @@ packing packing_of(std::string_view first_bytes);
 inline constexpr std::size_t packing_bytes =
     512;  // what it takes to tell: the head of a tar archive
 
-class byte_input {
- public:
-  virtual ~byte_input() = default;
-  // At least one byte; 0 at the end. Errors: io; corruption where what is packed is damaged or
-  // breaks off: what was read before is good.
-  virtual result<std::size_t> read(char* out, std::size_t size) = 0;
-  // Whether read() would wait for whoever writes: of a pipe whose writer is still at work. Asking
-  // may take some milliseconds, in which more may come.
-  virtual bool idle() { return false; }
-};
+using decode::byte_input;
 
 // A file's bytes as they are.
 std::unique_ptr<byte_input> make_file_input(std::shared_ptr<env::file> file);

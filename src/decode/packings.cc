@@ -1,10 +1,10 @@
-#include "grep/packings.h"
+#include "oklog/decode/packings.h"
 
 #include <algorithm>
 
 #include "oklog/base/utf16.h"
 
-namespace oklog::grep {
+namespace oklog::decode {
 namespace {
 
 using namespace std::string_view_literals;
@@ -82,4 +82,4 @@ std::optional<utf16_order> utf16_order_of(std::string_view first) {
   return std::nullopt;
 }
 
-}  // namespace oklog::grep
+}  // namespace oklog::decode

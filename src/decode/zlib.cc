@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "oklog/base/assert.h"
-#include "oklog/grep/decoders.h"
+#include "oklog/decode/decoders.h"
 
-namespace oklog::grep {
+namespace oklog::decode {
 namespace {
 
 enum class zlib_format { gzip, deflate };
@@ -124,4 +124,4 @@ std::unique_ptr<byte_input> make_deflate_decoder(std::unique_ptr<byte_input> pac
   return std::make_unique<zlib_decoder>(std::move(packed), zlib_format::deflate);
 }
 
-}  // namespace oklog::grep
+}  // namespace oklog::decode

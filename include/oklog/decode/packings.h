@@ -4,7 +4,7 @@
 #include <optional>
 #include <string_view>
 
-namespace oklog::grep {
+namespace oklog::decode {
 
 // A file format that cannot be searched as text, because a search would find nothing or garbage.
 struct unread_packing {
@@ -17,4 +17,4 @@ enum class utf16_order { little_endian, big_endian };
 // Detects UTF-16 from a byte order mark, or from text in which every second byte is NUL.
 std::optional<utf16_order> utf16_order_of(std::string_view first_bytes);
 
-}  // namespace oklog::grep
+}  // namespace oklog::decode

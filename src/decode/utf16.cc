@@ -2,11 +2,11 @@
 #include <cstring>
 #include <optional>
 
-#include "grep/packings.h"
+#include "oklog/decode/packings.h"
 #include "oklog/base/utf16.h"
-#include "oklog/grep/decoders.h"
+#include "oklog/decode/decoders.h"
 
-namespace oklog::grep {
+namespace oklog::decode {
 namespace {
 
 class utf16_decoder final : public byte_input {
@@ -62,4 +62,4 @@ std::unique_ptr<byte_input> make_utf16_decoder(std::unique_ptr<byte_input> text)
   return std::make_unique<utf16_decoder>(std::move(text));
 }
 
-}  // namespace oklog::grep
+}  // namespace oklog::decode
