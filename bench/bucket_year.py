@@ -11,7 +11,7 @@ WEEKS = 52
 AT_ONCE = 64
 KEYS_OF_YEAR = 365 * 25 + WEEKS * 33  # The number of data objects, daily manifests and weekly index parts.
 LISTED_KEY_BYTES = 300
-LOG2_ROWS_AT = 5  # The offset of log2(rows) in a weekly index's head table (docs/reference/format.md, "Weeks").
+LOG2_ROWS_AT = 5  # The offset of log2(rows) in a weekly index's head table (docs/dev/format.md, "Weeks").
 
 
 @dataclasses.dataclass

@@ -143,7 +143,7 @@ def read_records(node: Node, unpack: list[str] | None) -> tuple[int, int]:
             out = unpacking.stdin
         lines = text = 0
         for block in blocks:
-            records, raw_bytes = struct.unpack_from("<II", block, 40)  # See "The block" in docs/reference/format.md.
+            records, raw_bytes = struct.unpack_from("<II", block, 40)  # See "The block" in docs/dev/format.md.
             lines, text = lines + records, text + raw_bytes
             if out:
                 out.write(block)

@@ -3,7 +3,7 @@
  *   cc -std=c99 -O2 -o oklog-cat oklog-cat.c -lzstd
  *   ./oklog-cat FILE...        - is standard input
  *
- * It implements docs/reference/format.md and reads each file entirely into memory. It verifies the
+ * It implements docs/dev/format.md and reads each file entirely into memory. It verifies the
  * hashes of each block's header and body, so it does not need to check the hashes inside a columnar
  * block. IDs, topics, labels, indexes and footers are skipped without being checked. Damage is
  * reported on standard error, and reading resumes at the next intact block.

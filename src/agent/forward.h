@@ -36,7 +36,7 @@ enum class full_policy {
   drop_newest,
 };
 
-// Who says what this machine is to read, besides its own config (docs/agent.md).
+// Who says what this machine is to read, besides its own config (docs/fleet.md).
 struct fleet_options {
   std::vector<env::address> nodes;  // their APIs; knowing one is enough. Empty: nobody
   std::vector<std::string> tags;

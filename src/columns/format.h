@@ -1,4 +1,4 @@
-// Defines the format constants that the reader and the encoder share (docs/reference/format.md,
+// Defines the format constants that the reader and the encoder share (docs/dev/format.md,
 // "Columnar blocks").
 #pragma once
 

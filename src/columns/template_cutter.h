@@ -1,5 +1,5 @@
 // Splits lines of free text into templates (their constant text) and variables, without parsing
-// their fields (docs/reference/format.md, "Template blocks").
+// their fields (docs/dev/format.md, "Template blocks").
 #pragma once
 
 #include <cstdint>

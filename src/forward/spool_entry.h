@@ -1,4 +1,4 @@
-// Defines the spool's file format (see docs/reference/format.md). An entry is one atomic write. It
+// Defines the spool's file format (see docs/dev/format.md). An entry is one atomic write. It
 // holds blocks, their streams, read positions, and the numbers of blocks that are done.
 #pragma once
 

@@ -1,5 +1,5 @@
 // zstd: frames in a row are one text, and skippable ones are ignored. The exception is a columnar
-// block of our own segments (docs/reference/format.md): its lines take the place of the note for
+// block of our own segments (docs/dev/format.md): its lines take the place of the note for
 // zstdcat.
 #include <zstd.h>
 

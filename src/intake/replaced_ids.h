@@ -1,7 +1,7 @@
 // Computes the IDs of pushed lines whose timestamps are replaced, in such a way that a retry gets
 // the same IDs on any node. Many requests then share one millisecond, so the stream ID and the
 // sequence number carry the sender's timestamp to keep these requests in order.
-// docs/reference/format.md describes the layout.
+// docs/dev/format.md describes the layout.
 #pragma once
 
 #include <cstdint>

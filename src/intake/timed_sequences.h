@@ -1,6 +1,6 @@
 // Computes sequence numbers that preserve a sender's order within a millisecond, even across
 // requests. They depend only on the request, so a retry gets the same numbers on any node.
-// docs/reference/format.md describes the layout.
+// docs/dev/format.md describes the layout.
 #pragma once
 
 #include <cstdint>

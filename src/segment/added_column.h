@@ -1,4 +1,4 @@
-// Encodes a block's "added" and "added names" columns (docs/reference/format.md, "Added parts").
+// Encodes a block's "added" and "added names" columns (docs/dev/format.md, "Added parts").
 #pragma once
 
 #include <cstdint>

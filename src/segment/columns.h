@@ -1,5 +1,5 @@
 // The columns of a block: what is known of its records besides their text.
-// docs/reference/format.md, section "Columns", draws them.
+// docs/dev/format.md, section "Columns", draws them.
 #pragma once
 
 #include <cstdint>
@@ -57,7 +57,7 @@ result<std::vector<id_run>> read_ids(std::string_view bytes, std::uint32_t recor
 // Larger tables are refused before anything is allocated for them.
 inline constexpr std::size_t label_table_bytes_max = std::size_t{64} * 1024 * 1024;  // uncompressed
 
-// Appends the column "labels" (docs/reference/format.md, "Labels"). Shared sets are written once.
+// Appends the column "labels" (docs/dev/format.md, "Labels"). Shared sets are written once.
 void put_label_table(std::string& out, const stream_labels& labels);
 // Returns the column "label topics" that goes with `table`, the column of these labels. It is empty
 // if no entry has a topic.

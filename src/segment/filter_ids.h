@@ -1,5 +1,5 @@
 // Defines how a filter represents the IDs in a columnar block, and how a search must look them up
-// (docs/reference/format.md, "Ids in filters"). This is part of the file format and cannot change.
+// (docs/dev/format.md, "Ids in filters"). This is part of the file format and cannot change.
 #pragma once
 
 #include <array>

@@ -1,4 +1,4 @@
-// The bytes of a store segment's footer. docs/reference/format.md draws them.
+// The bytes of a store segment's footer. docs/dev/format.md draws them.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // Defines the encoding of label sets for both blocks and store footers. Each set is written once
-// and then referenced by number. See docs/reference/format.md, "Labels".
+// and then referenced by number. See docs/dev/format.md, "Labels".
 #pragma once
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Encodes the "packed ids" column (docs/reference/format.md). Streams, seconds and sequence numbers
+// Encodes the "packed ids" column (docs/dev/format.md). Streams, seconds and sequence numbers
 // are stored separately so that a count reads only what it needs. Reads fail with `corruption`.
 #pragma once
 

@@ -1,4 +1,4 @@
-// Builds and encodes a footer's stream table. See docs/reference/format.md, "Streams".
+// Builds and encodes a footer's stream table. See docs/dev/format.md, "Streams".
 #pragma once
 
 #include <cstddef>

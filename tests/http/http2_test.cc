@@ -1,5 +1,5 @@
 // Tests the limits, timeouts and shutdown of HTTP/2 connections on virtual time. Real clients are
-// tested in tests/process/grpc_test.py.
+// tested in grpc_test.py.
 #include <array>
 #include <catch2/catch.hpp>
 #include <random>

@@ -1,4 +1,4 @@
-// Tests which queries a node logs as slow. tests/process/explain_test.py checks the entries of
+// Tests which queries a node logs as slow. explain_test.py checks the entries of
 // every kind of query.
 #include "node/query/slow_queries.h"
 

@@ -1,4 +1,4 @@
-// Tests e-mail against a scripted server. tests/process/mail_test.py covers TLS and authentication
+// Tests e-mail against a scripted server. mail_test.py covers TLS and authentication
 // with a real one.
 #include "output/mail.h"
 

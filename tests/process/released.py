@@ -134,7 +134,7 @@ def read(file: pathlib.Path) -> str:
 
 def has_values(segment: pathlib.Path) -> bool:
     """Returns true if a block of the segment stores line counts for each value of a field
-    (docs/reference/format.md)."""
+    (docs/dev/format.md)."""
     data = segment.read_bytes()
     for block in re.finditer(rb"\x50\x2a\x4d\x18....OKBK", data, re.S):
         at, end = block.start() + 96, block.start() + 8 + struct.unpack_from("<I", data, block.start() + 4)[0]

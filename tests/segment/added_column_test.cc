@@ -75,7 +75,7 @@ TEST_CASE(
 
 TEST_CASE(
     "added parts: the column of metadata positions is optional and is encoded as "
-    "docs/reference/format.md describes",
+    "docs/dev/format.md describes",
     "[segment]") {
   batch b;
   const std::uint32_t topic = b.topic_index("t");

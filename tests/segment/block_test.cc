@@ -7,7 +7,7 @@ using namespace oklog::test;
 
 namespace {
 
-// Offsets of docs/reference/format.md.
+// Offsets of docs/dev/format.md.
 constexpr std::size_t at_version = 12;
 constexpr std::size_t at_synced = 16;
 constexpr std::size_t at_hash = 32;

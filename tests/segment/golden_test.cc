@@ -218,10 +218,10 @@ TEST_CASE("golden: write the files that are missing", "[.golden]") {
   save("v1-labels.store", make_store(filters::all, golden_labels()));
 }
 
-TEST_CASE("golden: the worked example of docs/reference/format.md is the file", "[segment]") {
+TEST_CASE("golden: the worked example of docs/dev/format.md is the file", "[segment]") {
   const std::string named = "tests/data/golden/";
   std::string bytes;  // of the file that the page named last
-  std::ifstream in(std::string(OKLOG_SOURCE_DIR) + "/docs/reference/format.md");
+  std::ifstream in(std::string(OKLOG_SOURCE_DIR) + "/docs/dev/format.md");
   std::size_t compared = 0;
   for (std::string line; std::getline(in, line);) {
     std::size_t at = line.find(named);

@@ -9,7 +9,7 @@ using namespace oklog::test;
 namespace {
 
 // An ingest segment with a first block whose text does not decode, though both its hashes hold: as
-// a broken sender makes it. Offsets of docs/reference/format.md.
+// a broken sender makes it. Offsets of docs/dev/format.md.
 std::string with_broken_text(std::string bytes) {
   constexpr std::size_t at_tag = 8, at_hash = 32, at_records = 40, at_text_hash = 88;
   char* const block = bytes.data() + file_header_bytes;

@@ -12,7 +12,7 @@ using namespace oklog::scan_world;
 namespace {
 
 // Gives the file's only block the text of another one, with all hashes made right: as a bit that
-// flips in memory before they are made. Offsets of docs/reference/format.md.
+// flips in memory before they are made. Offsets of docs/dev/format.md.
 void exchange_text(bytes_file& file, const std::string& with) {
   constexpr std::size_t at_tag = 8, at_hash = 32, at_records = 40, at_text_hash = 88;
   std::string& bytes = file.bytes_;

@@ -1,4 +1,4 @@
-// Declares the flags of `oklog forward` that add a machine to a fleet (docs/agent.md#the-fleet).
+// Declares the flags of `oklog forward` that add a machine to a fleet (docs/fleet.md).
 #pragma once
 
 #include <optional>

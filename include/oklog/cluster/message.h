@@ -1,4 +1,4 @@
-// The messages of gossip, in bytes: docs/reference/protocol.md, "Gossip". A packet is a row of
+// The messages of gossip, in bytes: docs/dev/node-protocol.md, "Gossip". A packet is a row of
 // messages, each
 //
 //   type u8, length varint, body

@@ -1,4 +1,4 @@
-// Defines the types that describe a column (docs/reference/format.md, "Columnar blocks"). The
+// Defines the types that describe a column (docs/dev/format.md, "Columnar blocks"). The
 // numeric values of the enums are part of the file format.
 #pragma once
 

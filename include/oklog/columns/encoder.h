@@ -1,4 +1,4 @@
-// Converts the text of a block into columns (docs/reference/format.md, "Columnar blocks").
+// Converts the text of a block into columns (docs/dev/format.md, "Columnar blocks").
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 // Groups a block's lines by form. Lines of the same form have the same constant text and differ
-// only in their values (docs/reference/format.md, "Pieces and steps").
+// only in their values (docs/dev/format.md, "Pieces and steps").
 #pragma once
 
 #include <cstdint>

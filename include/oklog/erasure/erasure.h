@@ -1,4 +1,4 @@
-// Defines an erasure and its file format (docs/reference/format.md). Usable from any thread.
+// Defines an erasure and its file format (docs/dev/format.md). Usable from any thread.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // The spool holds the blocks that an agent has read but no ingester has acknowledged yet.
 //
-// The spool is either in memory or a log of a few files (see docs/reference/format.md). Each write
+// The spool is either in memory or a log of a few files (see docs/dev/format.md). Each write
 // (`spool_write`) atomically stores blocks and the read positions of their sources. Each file
 // begins with the positions of all sources, so the oldest file can be deleted once its blocks have
 // been delivered or discarded.

@@ -89,7 +89,7 @@ class aggregate {
 
   // REQUIRES: `table` has the same query and time axis, and therefore the same class.
   virtual void merge(const aggregate& table) = 0;
-  // Serializes the table for another node (docs/reference/protocol.md, "Sums").
+  // Serializes the table for another node (docs/dev/node-protocol.md, "Sums").
   virtual void pack(std::string& out) const = 0;
   // Deserializes the table, and returns false if the bytes are invalid. REQUIRES: it is empty.
   virtual bool unpack(bytes_reader& in) = 0;

@@ -1,5 +1,5 @@
 // Parses key=value pairs as written by logfmt, CEF, LEEF and many others. The rules for where keys
-// begin and values end are in docs/reference/format.md, "Fields".
+// begin and values end are in docs/dev/format.md, "Fields".
 #pragma once
 
 #include <optional>

@@ -131,7 +131,7 @@ class time_histogram {
   // REQUIRES: the same question.
   void add(const time_histogram& other);
   void add(time_histogram&& other);
-  // All that it has counted, for a node that asks the same question (docs/reference/protocol.md,
+  // All that it has counted, for a node that asks the same question (docs/dev/node-protocol.md,
   // "Sums").
   std::string pack() const;
   // Adds what another one has packed. Error: corruption; then nothing was added.

@@ -1,5 +1,5 @@
 // A line's unmerged pattern ("shape") consists of its message, its error and its level, with `<*>`
-// for the variable parts (docs/reference/format.md, "Shapes"). It depends only on that line, so all
+// for the variable parts (docs/dev/format.md, "Shapes"). It depends only on that line, so all
 // nodes agree on it. Control characters separate its parts, so use shown_shape() for display.
 //
 // Unmerged patterns that differ only in a few words, such as user names, form a "family". Users see

@@ -1,6 +1,6 @@
 // The block: the one form of records on the wire, in the ingest log and in the store.
 //
-// Two zstd frames' worth of bytes (docs/reference/format.md draws them):
+// Two zstd frames' worth of bytes (docs/dev/format.md draws them):
 //   a skippable frame: the block header and its columns (topics, ids, lengths, continuations);
 //   an ordinary zstd frame with content size and checksum: the text, each record followed by LF.
 // In a columnar block, which only stores make, the frames of the module `columns` take the place
@@ -53,7 +53,7 @@ struct encoded_block {
 };
 
 // Level 1: on log lines in blocks of 256 KiB it is denser than 2 and 3 and twice as fast
-// (docs/reference/format.md). One level everywhere, since full blocks are copied from the ingest
+// (docs/dev/format.md). One level everywhere, since full blocks are copied from the ingest
 // log into the store and from store segment to store segment as they are.
 inline constexpr int block_compression_level = 1;
 
@@ -117,7 +117,7 @@ struct block_columns {
   std::vector<id_run> runs;
   std::vector<std::uint32_t> lengths;        // only where some record holds a line feed
   std::vector<std::uint32_t> continuations;  // record numbers, ascending
-  // As far as this block tells them: its file may say more (docs/reference/format.md, "Labels").
+  // As far as this block tells them: its file may say more (docs/dev/format.md, "Labels").
   stream_labels labels = {};
   added_parts added = {};  // not from decode_streams()
 };
@@ -133,7 +133,7 @@ result<block_columns> decode_columns(std::string_view bytes);
 // Whether every record is one line of the text. REQUIRES: bytes whose header was checked.
 bool records_are_lines(std::string_view bytes);
 
-// Whether any record has an added part (docs/reference/format.md, "Added parts"). REQUIRES: bytes
+// Whether any record has an added part (docs/dev/format.md, "Added parts"). REQUIRES: bytes
 // whose header was checked.
 bool has_added_parts(std::string_view bytes);
 // Likewise, those parts. Error: corruption.
@@ -141,7 +141,7 @@ result<added_parts> decode_added_parts(std::string_view bytes);
 // Likewise, all names in their metadata, as views into `bytes`. Nothing if the block does not say.
 std::optional<std::vector<std::string_view>> decode_added_names(std::string_view bytes);
 
-// The optional column of labels (docs/reference/format.md, "Labels"). REQUIRES of all three: bytes
+// The optional column of labels (docs/dev/format.md, "Labels"). REQUIRES of all three: bytes
 // whose header was checked.
 bool has_labels(std::string_view bytes);
 // None where it is not there. Error: corruption.

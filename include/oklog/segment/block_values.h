@@ -1,4 +1,4 @@
-// This optional column (docs/reference/format.md, "Values") lists the values of each field in a
+// This optional column (docs/dev/format.md, "Values") lists the values of each field in a
 // block with their line counts. It lets a query count lines by status or level, or rule out
 // `status=502`, without reading the text.
 //
@@ -69,7 +69,7 @@ result<std::optional<block_values>> decode_values(std::string_view bytes,
 void set_values(encoded_block& block, std::string_view column);
 
 // These functions read and write the optional column that holds each line's level
-// (docs/reference/format.md, "Levels").
+// (docs/dev/format.md, "Levels").
 std::optional<std::string_view> find_levels_column(std::string_view bytes);
 void set_levels_column(encoded_block& block, std::string_view column);
 

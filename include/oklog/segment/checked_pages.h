@@ -1,5 +1,5 @@
 // Describes an array of 64-bit words stored in pages that each end with a hash, so that any page
-// can be read and verified by itself (docs/reference/format.md, "Filters"). This code does no I/O.
+// can be read and verified by itself (docs/dev/format.md, "Filters"). This code does no I/O.
 #pragma once
 
 #include <cstdint>

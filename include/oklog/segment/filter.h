@@ -3,7 +3,7 @@
 // that text; one whose filter has them all may.
 //
 // Grams are taken from the ASCII-folded text, so that one filter serves searches of any case; bytes
-// of 0x80 and above count as they are. No gram holds a line feed. docs/reference/format.md, section
+// of 0x80 and above count as they are. No gram holds a line feed. docs/dev/format.md, section
 // "Filters".
 //
 // Random ids would fill most of it. So those of a columnar block have no grams: a mark takes their

@@ -1,5 +1,5 @@
 // Where the bits of a segment's filters lie: one frame of checked pages, in them one bit matrix for
-// each size of filter. docs/reference/format.md, section "Filters", draws it.
+// each size of filter. docs/dev/format.md, section "Filters", draws it.
 #pragma once
 
 #include <cstdint>

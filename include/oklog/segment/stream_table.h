@@ -1,5 +1,5 @@
 // The stream table in a store segment's footer lists each stream's labels and its record and byte
-// counts. See docs/reference/format.md, "Streams".
+// counts. See docs/dev/format.md, "Streams".
 //
 // A file has no stream table if it was written before labels existed, or if none of its labels are
 // known. Its labels are then unknown, which is not the same as having no labels.

@@ -1,5 +1,5 @@
 // Summaries list the values of each field in each block, so that a query can avoid opening the
-// block (rule L7 and docs/reference/format.md, "Summaries"). A higher layer builds them per block,
+// block (rule L7 and docs/dev/format.md, "Summaries"). A higher layer builds them per block,
 // but they are stored per field, so that a query reads only the fields that it uses.
 #pragma once
 

@@ -1,6 +1,6 @@
 // A store lists its segments in the file `segments`, so that the next start can detect missing
 // files. The list is written in the background, may be a few seconds old, and is not needed to open
-// the store. These cases must not be reported as losses (docs/reference/format.md):
+// the store. These cases must not be reported as losses (docs/dev/format.md):
 //
 //   compacted      segments newer than the list hold at least as many records in its range
 //   expired        the file is in the trash, which is not emptied while the list names the file

@@ -1,5 +1,5 @@
 // Builds and parses the keys of a cluster's objects, which all start with "CLUSTER-ID/" (see
-// "Buckets" in docs/reference/format.md). This code does no I/O.
+// "Buckets" in docs/dev/format.md). This code does no I/O.
 #pragma once
 
 #include <cstdint>

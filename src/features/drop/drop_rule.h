@@ -1,4 +1,4 @@
-// Defines a drop rule and its document format (docs/retention.md). This code does no I/O.
+// Defines a drop rule and its document format (docs/dropping.md). This code does no I/O.
 //
 // A rule is a list of time periods, and drops only lines whose timestamps fall within one. Removing
 // the rule ends its last period. The document is never deleted, so that query results can mention

@@ -1,4 +1,4 @@
-// Defines the HTTP API between agents and nodes (docs/agent.md). An agent reports its state to any
+// Defines the HTTP API between agents and nodes (docs/fleet.md). An agent reports its state to any
 // node and receives its orders, which list the inputs to run. Any node can list all agents.
 //
 //   POST /agents/ID[?known=DIGEST&wait=5s]

@@ -1,5 +1,5 @@
 // Helpers for serializing the state of an aggregation so that it can be sent to another node
-// (docs/reference/protocol.md, "Sums").
+// (docs/dev/node-protocol.md, "Sums").
 #pragma once
 
 #include <bit>

@@ -223,7 +223,7 @@ void series_table::add_cell(std::uint32_t at, const series_table& other, std::ui
   if (needs_.ends) add_ends(at, other.ends_[from]);
 }
 
-// --- serialization (docs/reference/protocol.md, "Series")
+// --- serialization (docs/dev/node-protocol.md, "Series")
 
 void series_table::pack(std::string& out) const {
   put_varint(out, static_cast<std::uint64_t>(exceeded_));

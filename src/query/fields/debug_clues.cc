@@ -1,5 +1,5 @@
 // Excludes most lines from a `level=debug` query without parsing them. This file must cover every
-// way in which a line can get the debug level (docs/reference/format.md, "Levels").
+// way in which a line can get the debug level (docs/dev/format.md, "Levels").
 #include <algorithm>
 
 #include "oklog/base/find_bytes.h"

@@ -1,4 +1,4 @@
-// Decides which of the levels in a line is the line's own (docs/reference/format.md, "Levels").
+// Decides which of the levels in a line is the line's own (docs/dev/format.md, "Levels").
 #pragma once
 
 #include "oklog/query/field_texts.h"

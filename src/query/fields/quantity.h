@@ -22,7 +22,7 @@ struct quantity {
   friend bool operator==(const quantity& a, const quantity& b) { return (a <=> b) == 0; }
 };
 
-// Accepts the formats that are listed in docs/reference/format.md. Returns nullopt for other text,
+// Accepts the formats that are listed in docs/dev/format.md. Returns nullopt for other text,
 // such as 1,234 or 12% or a date.
 std::optional<quantity> quantity_of(std::string_view text);
 

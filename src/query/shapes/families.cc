@@ -1,4 +1,4 @@
-// Groups unmerged patterns into families (docs/reference/format.md, "Families").
+// Groups unmerged patterns into families (docs/dev/format.md, "Families").
 #include <algorithm>
 #include <functional>
 #include <utility>

@@ -1,4 +1,4 @@
-// Encodes the `erasure-checks` file. See docs/reference/format.md, "What a store has checked".
+// Encodes the `erasure-checks` file. See docs/dev/format.md, "What a store has checked".
 #pragma once
 
 #include <map>

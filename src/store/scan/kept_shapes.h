@@ -1,4 +1,4 @@
-// Writes and reads the line patterns in a segment's footer (docs/reference/format.md, "Shapes").
+// Writes and reads the line patterns in a segment's footer (docs/dev/format.md, "Shapes").
 #pragma once
 
 #include "oklog/query/shape_table.h"

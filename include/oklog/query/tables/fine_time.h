@@ -1,5 +1,5 @@
 // Recovers the sub-millisecond part of a line's timestamp, if the sender provided one.
-// docs/reference/format.md describes how pushes store that part in the sequence number.
+// docs/dev/format.md describes how pushes store that part in the sequence number.
 #pragma once
 
 #include <cstdint>

@@ -9,7 +9,7 @@ class table_question {
  public:
   virtual ~table_question() = default;
 
-  // Serializes the request for another node (docs/reference/protocol.md, "Sums").
+  // Serializes the request for another node (docs/dev/node-protocol.md, "Sums").
   virtual std::string text() const = 0;
 };
 

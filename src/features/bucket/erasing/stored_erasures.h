@@ -1,5 +1,5 @@
 // Stores the lists of erased records in the bucket, always without the erasure's query and hosts
-// (rules E12, E13; see "Buckets" in docs/reference/format.md). Loop thread only.
+// (rules E12, E13; see "Buckets" in docs/dev/format.md). Loop thread only.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,5 @@
 // Defines the manifest that lists one day's objects. A manifest is stored as JSON lines in one zstd
-// frame (see "Buckets" in docs/reference/format.md). This code does no I/O.
+// frame (see "Buckets" in docs/dev/format.md). This code does no I/O.
 #pragma once
 
 #include <memory>

@@ -1,5 +1,5 @@
 // Builds and uploads a weekly index, which combines the filters of a week's objects with a sorted
-// ID table (see docs/reference/format.md). No line text is decoded. Loop thread only.
+// ID table (see docs/dev/format.md). No line text is decoded. Loop thread only.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,5 @@
 // Defines the head object of a weekly index, which maps the index's columns to blocks (see
-// docs/reference/format.md). This code does no I/O.
+// docs/dev/format.md). This code does no I/O.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // Maps a whole ID to the columns of a weekly index that may contain it (see
-// docs/reference/format.md). Filters alone are not enough, because the eight bits that an ID sets
+// docs/dev/format.md). Filters alone are not enough, because the eight bits that an ID sets
 // would match a thousand blocks in a year of data. This code does no I/O.
 //
 // The ID's hash selects a *slot*, and one word in the directory locates the slot's entries.

@@ -1,4 +1,4 @@
-// Computes the bit layout of a weekly index (see docs/reference/format.md). This code does no I/O.
+// Computes the bit layout of a weekly index (see docs/dev/format.md). This code does no I/O.
 //
 // Each block that has a filter is a *column*, and each row holds one bit of every filter. A filter
 // with fewer bits than there are rows is repeated. A larger filter is split into *stripes*, which

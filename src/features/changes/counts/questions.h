@@ -1,4 +1,4 @@
-// Defines the queries that the two passes send to each node (docs/reference/protocol.md, "Sums").
+// Defines the queries that the two passes send to each node (docs/dev/node-protocol.md, "Sums").
 #pragma once
 
 #include "features/changes/counts/sampling.h"
