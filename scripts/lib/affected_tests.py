@@ -19,7 +19,7 @@ from modules import module_of, test_program_of
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
 OF_WHOLE_NODES = ("node", "cmd", "history")  # These test programs take too long to run in full.
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.M)
-IMPORT = re.compile(r"^(?:import|from) (\w+)", re.M)
+IMPORT = re.compile(r"^(?:from \w+ import (?=\w+_test$)|from (?:\w+\.)?|import )(\w+)", re.M)  # Captures the module.
 # Maps a folder to the word that its tests use in their names, if that word is not the folder's name.
 OTHER_NAMES = {"upkeep": "repair", "coverage": "verdict", "intake": "pushed", "standing": "alerts", "fleet": "agents",
                "agent": "forwarder", "sender": "sessions", "server": "lifecycle", "cases": "case", "ports": "syslog",
@@ -59,7 +59,7 @@ def process_tests(files: Iterable[pathlib.Path]) -> Iterator[Test]:
 
 
 def process_files() -> list[pathlib.Path]:
-    return sorted((TOP / "tests/process").glob("*.py"))
+    return sorted((TOP / "tests/process").rglob("*.py"))
 
 
 @functools.cache

@@ -1,6 +1,6 @@
 """A mock Kubernetes API server that replays the responses of a real one.
 
-To record the responses again, run `OKLOG_RECORD=1 python3 kubernetes_real_test.py`."""
+To record the responses again, run `OKLOG_RECORD=1 python3 -m agent.kubernetes_real_test`."""
 import http.server
 import json
 import os

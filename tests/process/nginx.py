@@ -3,7 +3,7 @@ import shutil
 import subprocess
 
 import oklog
-from proxy_test import accepts
+from access.proxy_test import accepts
 
 CONFIGURATION = """
 daemon off;

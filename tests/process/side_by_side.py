@@ -22,6 +22,7 @@ def main(at_once, file):
             print(f"FAIL: {test.id().rpartition('.')[2]} (exit code {done.returncode})\n{done.stdout}", flush=True)
         return done.returncode == 0
 
+    sys.path.append(str(pathlib.Path(file).parent))
     tests = list(cases(unittest.defaultTestLoader.loadTestsFromName(pathlib.Path(file).stem)))
     with concurrent.futures.ThreadPoolExecutor(int(at_once)) as pool:
         passed = list(pool.map(run, tests))
