@@ -133,7 +133,7 @@ class RoundTrip(ConfigCase):
 
     def test_the_example_in_the_manual_is_valid(self) -> None:
         self.start()
-        example = MANUAL.read_text().split("```yaml\n")[1].split("```")[0]
+        example = MANUAL.read_text().split("<!-- rules -->\n```yaml\n")[1].split("```")[0]
         before = self.stored()
         said = self.apply(example, "-dry-run", 4, CHAT_WEBHOOK="https://chat.example.com/SECRET")
         self.assertEqual(len(re.findall("^Create ", said, re.M)), 8)

@@ -6,7 +6,7 @@ import unittest
 
 import oklog
 
-MANUAL = pathlib.Path(__file__).resolve().parents[3] / "docs" / "operating.md"
+MANUAL = pathlib.Path(__file__).resolve().parents[3] / "docs" / "reference" / "nodes.md"
 
 
 class Health(oklog.Case):
