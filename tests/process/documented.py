@@ -9,7 +9,8 @@ import shlex
 import oklog
 
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
-PAGES = ("docs/agent.md", "docs/shippers.md", "docs/reference/inputs.md")
+PAGES = ("docs/agent.md", "docs/shippers.md", "docs/reference/agents.md", "docs/reference/brokers.md",
+         "docs/reference/otlp.md", "docs/reference/senders.md", "docs/reference/syslog.md")
 TEXT = "".join((TOP / page).read_text(encoding="utf-8") for page in PAGES)
 
 

@@ -189,7 +189,7 @@ class Readme(unittest.TestCase):
         self.follow("docs/operating.md", 10)
 
     def test_what_is_said_of_the_fleet_is_so(self):
-        self.follow("docs/agent.md")
+        self.follow("docs/fleet.md")
 
     def test_the_way_from_a_week_on_disks_to_years_in_a_bucket(self):
         server = s3_servers.S3rver(os.path.join(self.where, "s3"))

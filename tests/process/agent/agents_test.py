@@ -1,5 +1,5 @@
 """Tests the error cases of `oklog agents`. readme_test.py covers normal use by running the commands in
-docs/agent.md."""
+docs/fleet.md."""
 import itertools
 import json
 import os

@@ -82,7 +82,7 @@ class Masks(AgentCase):
         self.assertEqual(found["agent"]["labels"]["token"], "***")
 
     def test_the_masks_in_the_reference_hide_quoted_values_and_bearer_tokens(self):
-        block = (MANUAL.parent / "reference/inputs.md").read_text().split("<!-- more masks -->\n```sh\n")[1].split("```")[0]
+        block = (MANUAL.parent / "reference/agents.md").read_text().split("<!-- more masks -->\n```sh\n")[1].split("```")[0]
         self.n = self.node(*oklog.QUICK, *shlex.split(block, comments=True)).start()
         texts = (r'password="a \"&s3cr3t" x=1', "{'password': 'a s3cr3t'}", "Authorization: Bearer s3cr3t")
         self.n.forward("".join(line("a", text) + "\n" for text in texts).encode())

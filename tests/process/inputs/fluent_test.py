@@ -186,7 +186,7 @@ class Killed(FluentCase):
 
 
 class Loggers(FluentCase):
-    """Runs the examples in docs/reference/inputs.md exactly as they are written."""
+    """Runs the examples in docs/reference/senders.md exactly as they are written."""
 
     def test_the_nodejs_example_works(self) -> None:
         program = os.path.join(self.where, "shop.js")

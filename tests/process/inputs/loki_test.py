@@ -147,7 +147,7 @@ class Requests(elastic_test.Node):
 
 
 class Clients(elastic_test.Node):
-    """Runs the clients with the configuration shown in docs/reference/inputs.md."""
+    """Runs the clients with the configuration shown in docs/reference/senders.md."""
 
     def begin(self, name: str, end: str, options: str = "") -> subprocess.Popen[str]:
         """Starts the documented client `name`. `options` contains additional settings for its transport."""

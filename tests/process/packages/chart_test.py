@@ -32,8 +32,12 @@ OTHER_VALUES = {"image": {"tag": "1", "pullSecrets": ["pull"]}, "events": {"enab
                           "nodeSelector": {"pool": "logs"}, "tolerations": [{"operator": "Exists"}]}}
 
 
+def manual() -> str:
+    return "".join((TOP / "docs" / page).read_text(encoding="utf-8") for page in ("kubernetes.md", "reference/chart.md"))
+
+
 def values_of_the_manual(name: str = "values") -> str:
-    return (TOP / "docs/kubernetes.md").read_text(encoding="utf-8").split(f"<!-- {name} -->\n```yaml\n")[1].split("```")[0]
+    return manual().split(f"<!-- {name} -->\n```yaml\n")[1].split("```")[0]
 
 
 class ChartCase(oklog.Case):
@@ -203,7 +207,7 @@ class Applied(ChartCase):
             ask("PATCH", f"/api/v1/namespaces/oklog/persistentvolumeclaims/{claim['metadata']['name']}/status",
                 {"status": {"phase": "Bound"}})
 
-        steps = (TOP / "docs/kubernetes.md").read_text(encoding="utf-8").split("<!-- enlarge -->\n```sh\n")[1].split("```")[0]
+        steps = manual().split("<!-- enlarge -->\n```sh\n")[1].split("```")[0]
         subprocess.run(["/bin/bash", "-ec", steps], cwd=TOP, check=True, stdout=subprocess.DEVNULL, timeout=3 * oklog.PATIENCE,
                        env={"PATH": f"{TOOLS}:{os.defpath}", "KUBECONFIG": self.kube.kubeconfig, "HOME": self.where})
         [made] = self.objects("statefulsets")
