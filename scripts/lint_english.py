@@ -3,7 +3,10 @@
 
   scripts/lint_english.py [FILE...]   checks these files, or all of them
 
-It skips code blocks, text in backticks and link targets, so put a phrase in backticks if you must quote it."""
+It skips code blocks, text in backticks and link targets, so put a phrase in backticks if you must quote it.
+
+It also checks that the README and the manual name no old version of oklog, even in code, except where MAY_NAME_OLD_VERSIONS
+allows it."""
 import pathlib
 import re
 import sys
@@ -43,6 +46,10 @@ KEPT = re.compile("|".join([
     r"^context: more than fits one answer$",  # Nodes compare this reason.
 ]))
 
+# Extend this range after each release. The lookarounds exclude longer numbers, such as the address 10.0.1.0.
+OLD_VERSION = re.compile(r"(?<!\d)(?<!\d\.)0\.[1-5]\.0(?!\.?\d)")
+MAY_NAME_OLD_VERSIONS = ("docs/upgrading.md", "docs/benchmarks.md", "docs/reference/measurements.md", "docs/dev/")
+
 CODE_BLOCK = re.compile(r"^ *```.*?^ *```", re.S | re.M)
 STRING = r'"(?:[^"\\\n]|\\.)*"'
 CPP_TOKEN = re.compile(rf"""R"([^(\s]*)\((?P<raw>(?s:.*?))\)\1"|(?P<strings>{STRING}(?:\s*{STRING})*)"""
@@ -75,7 +82,16 @@ def passages(name: str, text: str) -> Iterator[tuple[int, str]]:
             yield text.count("\n", 0, token.start()) + 1, re.sub(r'\\"\w+\\":|\\n', " ", prose)
 
 
+def old_versions(name: str, text: str) -> Iterator[str]:
+    if not name.startswith(("README.md", "docs/")) or name.startswith(MAY_NAME_OLD_VERSIONS):
+        return
+    for found in OLD_VERSION.finditer(text):
+        line = text.count("\n", 0, found.start()) + 1
+        yield f'{name}:{line}: "{found.group(0)}": describe old versions in docs/upgrading.md'
+
+
 def complaints(name: str, text: str) -> Iterator[str]:
+    yield from old_versions(name, text)
     for first_line, passage in passages(name, text):
         prose = without_code(passage if name.endswith(".md") else KEPT.sub("_", passage))
         for rule in RULES:
@@ -105,6 +121,12 @@ def check_the_lint_itself() -> None:
         assert not list(complaints("a.cc", f'// "{rule.example}"')), rule
     assert not list(complaints("a.md", "See `the answer` in [the list](rights.md) and the page cache."))
     assert list(complaints("a.md", "One.\n\nTwo\nboards.")) == ['a.md:4: "boards": write "web UI" or "dashboard"']
+    for name in ("README.md", "docs/a.md", "docs/reference/a.md"):
+        assert list(complaints(name, "Use\n0.5.0.")) == [f'{name}:2: "0.5.0": describe old versions in docs/upgrading.md']
+    for name in ("CHANGELOG.md", "docs/upgrading.md", "docs/benchmarks.md", "docs/reference/measurements.md", "docs/dev/a.md"):
+        assert not list(complaints(name, "Use 0.5.0.")), name
+    assert len(list(complaints("docs/a.md", "v0.1.0 and `oklog:0.4.0-arm64`"))) == 2
+    assert not list(complaints("docs/a.md", "0.6.0, 0.50.0, 10.1.0, 10.0.1.0/24 and 0.1.0.7"))
 
 
 def main() -> int:
@@ -112,7 +134,7 @@ def main() -> int:
     files = [pathlib.Path(name).resolve() for name in sys.argv[1:]] or checked_files()
     found = [complaint for path in files
              for complaint in complaints(str(path.relative_to(TOP)), path.read_text(encoding="utf-8", errors="replace"))]
-    print("\n".join(found) or f"None of the {len(files)} files uses a term from the list in docs/dev/writing.md.")
+    print("\n".join(found) or f"None of the {len(files)} files has a term to avoid or a misplaced old version.")
     return 1 if found else 0
 
 
