@@ -27,13 +27,13 @@ const withoutPreloading: Plugin = {
   load: (id) => (id === "\0vite/preload-helper.js" ? "export const __vitePreload = (load) => load();" : null),
 };
 
-// Many small files compress worse than a few large ones. So what is not needed at once is in three: the bars and cards,
-// the translations of the nodes' sentences, and everything that opens on request.
+// Many small files compress worse than a few large ones. So what is not needed at once is in three: the bars, cards and
+// line details, the translations of the nodes' sentences, and everything that opens on request.
 function chunkOf(id: string, { getModuleInfo }: { getModuleInfo: Rollup.GetModuleInfo }): string {
   const users = new Set([id]); // and all that import it, directly or not
   for (const user of users) for (const next of getModuleInfo(user)!.importers) users.add(next);
   if ([...users].some((user) => getModuleInfo(user)!.isEntry)) return "index";
-  if ([...users].some((user) => /\/view\/(bars\/plot|changes\/cards)\.tsx$/.test(user))) return "plot";
+  if ([...users].some((user) => /\/view\/(bars\/plot|changes\/cards|list\/panel)\.tsx$/.test(user))) return "plot";
   return id.endsWith("/said_zh.ts") ? "said_zh" : "panels";
 }
 

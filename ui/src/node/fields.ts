@@ -18,6 +18,8 @@ export interface Field {
   soFar?: boolean; // True if the count has not finished. Undefined if the numbers come from a sample.
 }
 
+export const isVersion = (field: string): boolean => /^((app|service)[._])?version$/.test(field);
+
 export interface Sample {
   fields: readonly Field[];
   lines: number; // The number of lines in the sample.
@@ -38,6 +40,12 @@ export function readField(answer: unknown): Field | undefined {
   const soFar = part(answer, "done") === false;
   const exact = part(answer, "exact") !== false && !soFar;
   return { name, lines: total - (count(answer, "none") ?? 0), values: readValues(answer), exact, soFar };
+}
+
+// `total` also counts the lines that do not have the field.
+export function readTally(answer: unknown): (Field & { total: number }) | undefined {
+  const field = readField(answer);
+  return field && { ...field, total: count(answer, "total")! };
 }
 
 function readValues(j: unknown): Value[] {

@@ -19,6 +19,7 @@ export interface Fact {
   pattern: string;
   similarLines: number; // For a rare line, the number of similar lines.
   show: LineChoice;
+  justBefore?: Fact[]; // Only findings have preceding events.
 }
 
 export interface Finding extends Fact {

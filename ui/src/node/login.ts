@@ -1,5 +1,5 @@
 // Signs in to a node that has an access file. The node exchanges a token for a read-only session cookie. The web UI
-// never stores the token and cannot read the cookie.
+// never saves the token and cannot read the cookie.
 
 import { list, part, text, texts } from "./json.ts";
 

@@ -13,6 +13,7 @@ export interface Baseline {
   title: string;
   search: Search;
   range: Range;
+  differing?: readonly Chip[]; // The parts of the search that the baseline does not share.
   includesOwn: boolean; // True if the baseline includes the search's own lines, which must then be subtracted.
 }
 
@@ -36,12 +37,12 @@ function otherLines(s: Search, terms: readonly Term[], chips: readonly Chip[], r
   const last = chips.at(-1);
   if (!last) return [];
   const searchOf = (kept: Chip[]) => withChips(s, terms, [...kept, ...s.conditions.filter((c) => c.kind === "extract")]);
-  const rest: Baseline = { name: "rest", title: t("All other lines"), search: searchOf([]), range, includesOwn: true };
+  const rest: Baseline = { name: "rest", title: t("All other lines"), search: searchOf([]), range, differing: chips, includesOwn: true };
   const below = isLimit(last) && opposite({ kind: "where", text: last.term?.label ?? last.text });
   if (!below && chips.length === 1) return [rest];
   const kept = [...chips.slice(0, -1), ...(below ? [below] : [])];
   const title = below ? below.text : t("Other lines with {what}", { what: kept.map((c) => labelOf(c, s.regex)).join(" ") });
-  return [{ name: "similar", title, search: searchOf(kept), range, includesOwn: !below }, rest];
+  return [{ name: "similar", title, search: searchOf(kept), range, differing: [last], includesOwn: !below }, rest];
 }
 
 function otherTime(search: Search, own: Range, around: Range): Baseline {

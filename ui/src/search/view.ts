@@ -1,9 +1,9 @@
-// The view determines whether results are shown as lines, patterns or numbers, and which earlier period they are
-// compared with. These settings are part of the UI's URL, but are never sent to a node directly.
+// The view determines whether results are shown as lines, services, patterns or numbers, and which earlier period they
+// are compared with. These settings are part of the UI's URL, but are never sent to a node directly.
 
 import { t } from "../words/words.ts";
 
-export const tabs = ["lines", "patterns", "numbers", "differences"] as const;
+export const tabs = ["lines", "services", "patterns", "numbers", "differences"] as const;
 export const baselines = ["", "similar", "rest", "time", "earlier"] as const;
 export const comparisons = ["", "1h", "1d", "7d"] as const;
 export const rankings = ["weight", "rare", "growth", "frequent"] as const;

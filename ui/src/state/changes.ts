@@ -1,17 +1,18 @@
-// Saves changes to documents. If access is restricted, the user is prompted for an admin token, which is kept only in
-// memory until the tab is closed.
+// Saves changes to documents. If access is restricted, a change uses the token that the user signed in with, or
+// prompts for an admin token. The token is kept only in memory, until the tab is closed or reloaded.
 
 import { signal } from "@preact/signals";
 import { removeDocument, writeDocument, type SaveResult } from "../node/documents.ts";
 import type { DocumentKind, DocumentVersion, Kind } from "../node/standing.ts";
+import { adminToken } from "./login.ts";
 import { lookAtStanding } from "./standing.ts";
 
-let token = "";
+let typed = "";
 export const asksToken = signal(false);
 export const changes = signal(0); // The number of changes that were made from this tab.
 
 export function typedToken(text: string): void {
-  token = text.trim();
+  typed = text.trim();
 }
 
 // Runs `change` with the admin token. If it succeeds, `look` is called to reload the affected data.
@@ -19,10 +20,12 @@ export async function withAdminToken<K extends DocumentKind = Kind>(
   change: (token: string) => Promise<SaveResult<K>>,
   look = lookAtStanding,
 ): Promise<SaveResult<K>> {
+  const token = typed || adminToken.value;
   const whole = /^[\x21-\x7e]*$/.test(token); // HTTP headers cannot contain other characters.
   const done: SaveResult<K> = whole ? await change(token) : { kind: "token", shown: true };
   asksToken.value = done.kind === "token";
-  if (done.kind === "token") token = "";
+  typed = "";
+  adminToken.value = done.kind === "token" ? "" : token;
   if (done.kind !== "done") return done;
   await look();
   changes.value++;

@@ -1,16 +1,16 @@
 // Finds the field values whose frequency differs most between the matching lines and a baseline.
 
 import { askCounted, type Counted } from "../node/counted.ts";
-import { readField, readSample, type Field, type Value } from "../node/fields.ts";
-import { count } from "../node/json.ts";
-import { serviceField } from "../node/record.ts";
+import { readSample, readTally, type Field, type Value } from "../node/fields.ts";
 import { ask } from "../search/ask.ts";
 import type { Baseline } from "../search/baselines.ts";
 import { quoted } from "../search/condition.ts";
 import { fixed, type Range } from "../search/range.ts";
 import { questionOf } from "../search/question.ts";
+import { filtersOf, fixes, mayFollow, type Filter } from "../search/restated.ts";
 import { asksForAll, emptySearch, type Search } from "../search/search.ts";
 import type { Counter } from "./counted.ts";
+import { alreadyParsed } from "./parsing.ts";
 
 export interface Difference {
   name: string;
@@ -25,6 +25,7 @@ export interface Differences {
   baseline: Baseline; // The baseline that was used.
   lines: number;
   otherLines: number;
+  hidden: string[]; // The fields whose differences merely restate the search.
   skipped: string[]; // The fields that were not compared because of `fieldsMax`.
 }
 
@@ -60,20 +61,33 @@ export function differencesOf(name: string, own: Tally, other: Tally, includesOw
   return rows.sort(byWeight).slice(0, rowsOfField);
 }
 
-// Skips fields whose values rarely repeat, such as IDs and measurements, and fields that the search filters on.
-// A filter on the service also covers the field that the service's name comes from, such as `app` or the topic.
-function worthCounting(fields: readonly Field[], s: Search): string[] {
-  const conditions = new URLSearchParams(questionOf(s)).getAll("where");
+// Skips fields whose values rarely repeat, such as IDs and measurements.
+function worthCounting(fields: readonly Field[]): string[] {
   const top = (f: Field) => f.values[0]?.lines ?? 0;
-  const isFiltered = ({ name, values }: Field) =>
-    conditions.some((c) => c.startsWith(`${name}=`) || values.every(({ value }) => c === `${serviceField}=${value}`));
-  const worth = fields.filter((f) => top(f) > Math.max(1, 0.01 * f.lines) && !isFiltered(f));
-  return worth.sort((a, b) => top(b) - top(a)).map((f) => f.name);
+  return fields.filter((f) => top(f) > Math.max(1, 0.01 * f.lines)).sort((a, b) => top(b) - top(a)).map((f) => f.name);
 }
 
-function readTally(answer: unknown): (Field & Tally) | undefined {
-  const field = readField(answer);
-  return field && { ...field, total: count(answer, "total")! };
+const onlyValue = (of?: Tally) => (of?.values.length === 1 && of.values[0]!.lines === of.total ? of.values[0]!.value : undefined);
+
+// Returns true if one filter alone leaves the field with a single value, as a pod does with its namespace.
+async function follows(own: Field & Tally, filters: readonly Filter[], s: Search, range: Range, stale: AbortSignal): Promise<boolean> {
+  if (onlyValue(own) === undefined) return false;
+  for (const { alone } of filters.filter((f) => mayFollow(f, own.name))) {
+    if (questionOf(alone) === questionOf(s) || onlyValue((await tally(own.name, alone, range, stale)).value) !== undefined) return true;
+  }
+  return false;
+}
+
+// Returns true if the field has the same values as a filtered field, as `upstream_status` often has with `status`.
+function isCopy(name: string, filters: readonly Filter[], sample: readonly Field[]): boolean {
+  const valuesOf = (field: string) => JSON.stringify(sample.find((f) => f.name === field)?.values);
+  return filters.some((f) => !f.excludes && valuesOf(f.name) === valuesOf(name));
+}
+
+// Returns true if the field's only value contains a word that was searched for.
+function hasSearchedWord(own: Tally, { differing = [] }: Baseline): boolean {
+  const words = differing.flatMap(({ kind, text, term }) => (kind === "and" ? text : !term?.negated && term?.value) || []);
+  return words.some((word) => onlyValue(own)?.toLowerCase().includes(word.toLowerCase()));
 }
 
 function tally(name: string, of: Search, { from, to }: Range, stale: AbortSignal): Promise<Counted<Field & Tally>> {
@@ -108,11 +122,12 @@ async function ofRequests(fields: readonly Field[], range: Range, stale: AbortSi
 export const countDifferences = (baselinesAt: (range: Range) => Baseline[]): Counter<Differences> => async (s, range, stale, show) => {
   const sample = await askCounted(ask("fields", s, fixed(s, range)), readSample, stale);
   if (!sample.value) return { ...sample, value: undefined };
-  const names = worthCounting(sample.value.fields, s);
+  const names = worthCounting(sample.value.fields);
   const baselines = baselinesAt(range);
-  let value: Differences = { rows: [], ofRequests: [], baseline: baselines[0]!, lines: 0, otherLines: 0, skipped: names.splice(fieldsMax) };
+  let value: Differences = { rows: [], ofRequests: [], baseline: baselines[0]!, lines: 0, otherLines: 0, hidden: [], skipped: names.splice(fieldsMax) };
   let { coverage } = sample;
   for (const baseline of baselines) {
+    const filters = filtersOf(s, alreadyParsed(s)?.terms ?? [], baseline.differing ?? []);
     for (const name of names.length > 0 ? names : ["topic"]) {
       const both = await Promise.all([tally(name, s, range, stale), tally(name, baseline.search, baseline.range, stale)]);
       const failed = both.find((c) => c.state !== "done");
@@ -122,8 +137,13 @@ export const countDifferences = (baselinesAt: (range: Range) => Baseline[]): Cou
       const otherLines = other.total - (baseline.includesOwn ? own.total : 0);
       if (own.total === 0) return { state: "done", value, coverage };
       if (otherLines <= 0) break;
-      const rows = [...value.rows, ...differencesOf(name, own, other, baseline.includesOwn)].sort(byWeight);
-      value = { ...value, rows, baseline, lines: own.total, otherLines };
+      // A filter that excludes values is the reason why they occur on only one side.
+      const isFiltered = filters.some((f) => f.excludes && f.name === name);
+      const found = differencesOf(name, own, other, baseline.includesOwn).filter((d) => !isFiltered || d.share * d.otherShare > 0);
+      const isFixed = filters.some((f) => fixes(f, name)) || isCopy(name, filters, sample.value.fields) || hasSearchedWord(own, baseline);
+      value = { ...value, baseline, lines: own.total, otherLines };
+      if (found.length > 0 && (isFixed || (await follows(own, filters, s, range, stale)))) value.hidden = [...value.hidden, name];
+      else value.rows = [...value.rows, ...found].sort(byWeight);
       show?.({ state: "counting", value });
     }
     if (value.otherLines > 0) break;

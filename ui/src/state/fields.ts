@@ -24,7 +24,7 @@ const sampled = signal<Sample | undefined>(undefined);
 const labels = signal<readonly Label[]>([]); // This includes labels that are not in the newest lines.
 const counted = signal<ReadonlyMap<string, Field>>(new Map());
 const waited = signal<readonly { name: string }[]>([]); // One entry for each running or queued count.
-const summarised = signal<Results | undefined>(undefined); // The search whose sample is being shown.
+export const summarised = signal<Results | undefined>(undefined); // The search whose sample is being shown.
 
 // The number of lines that the estimates are based on, or 0 if the sample included every line.
 export const sampledLines = computed(() => (sampled.value?.fields.some((f) => !f.exact) ? sampled.value.lines : 0));

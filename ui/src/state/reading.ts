@@ -1,10 +1,10 @@
-// Tracks which lines are expanded, which line has the keyboard cursor, and which column the lines are sorted by.
+// Tracks which line is open, which line has the keyboard cursor, and which column the lines are sorted by.
 
 import { signal } from "@preact/signals";
 import { topicIs, fieldIs, type Condition } from "../search/condition.ts";
 import { emptySearch, type Search } from "../search/search.ts";
 import type { Line } from "./lines.ts";
-import { Results } from "./results.ts";
+import { Results, type Side } from "./results.ts";
 import type { Sort } from "./sorting.ts";
 
 // Selects the sources from which a line's surrounding lines are loaded.
@@ -14,17 +14,15 @@ const dayMs = 86_400_000;
 const aroundRows = { first: 20, next: 10 }; // Load ten lines on each side.
 
 export class Reading {
-  readonly opened = signal<ReadonlySet<number>>(new Set()); // The keys of the expanded lines.
+  readonly opened = signal<Line | undefined>(undefined); // The line whose details are shown. It may be a surrounding line.
   readonly around = signal<ReadonlyMap<number, Around>>(new Map());
   readonly active = signal<number | undefined>(undefined);
   readonly sort = signal<Sort | undefined>(undefined);
 
-  // Expands or collapses a line, and returns true if it is now expanded.
-  toggle({ key }: Line): boolean {
-    const next = new Set(this.opened.value);
-    if (!next.delete(key)) next.add(key);
-    this.opened.value = next;
-    return next.has(key);
+  // Finds a loaded line among the matches and their surrounding lines.
+  find(key: number, matches: Results): Line | undefined {
+    const lists = [matches, ...[...this.around.value.values()].map((a) => a.results)];
+    return lists.flatMap((list) => list.lines.all.find((l) => l.key === key) ?? [])[0];
   }
 
   // Shows or hides the lines around a line.
@@ -34,6 +32,7 @@ export class Reading {
     next.delete(line.key);
     if (what !== "nothing") next.set(line.key, new Around(line, what));
     this.around.value = next;
+    if (this.opened.value && this.active.value === line.key) this.opened.value = line;
   }
 }
 
@@ -44,16 +43,23 @@ export class Around {
     readonly line: Line,
     readonly scope: Scope,
   ) {
-    const search: Search = {
-      ...emptySearch,
-      conditions: conditionsFor(line, scope),
-      window: "absolute",
-      from: new Date(line.time - dayMs).toISOString(),
-      to: new Date(line.time + dayMs).toISOString(),
-    };
-    this.results = new Results(search, { at: line.ulid, rows: aroundRows });
+    this.results = new Results(searchAround(line, scope), { at: line.ulid, rows: aroundRows });
     void this.results.run();
   }
+
+  on(side: Side): Line[] {
+    return this.results.lines.all.filter((l) => (side === "older" ? l.ulid < this.line.ulid : l.ulid > this.line.ulid));
+  }
+}
+
+export function searchAround(line: Line, scope: Scope): Search {
+  return {
+    ...emptySearch,
+    conditions: conditionsFor(line, scope),
+    window: "absolute",
+    from: new Date(line.time - dayMs).toISOString(),
+    to: new Date(line.time + dayMs).toISOString(),
+  };
 }
 
 // Lines have the same source if their topic, host and source labels match, even if they used different connections.

@@ -23,7 +23,7 @@ interface Shortcut {
 export const shortcuts: readonly Shortcut[] = [
   { keys: ["/"], does: text("Go to the search field"), act: () => toField() },
   { keys: ["↓"], does: text("Skip to the lines") },
-  { keys: ["Enter"], does: text("Search, or expand the selected line") },
+  { keys: ["Enter"], does: text("Search, or open the selected line") },
   { keys: ["Esc"], does: text("Stop the search, or close the open panel") },
   { keys: ["↓", "↑", "j", "k"], does: text("Next line, previous line") },
   { keys: ["Page ↓", "Page ↑"], does: text("Next page, previous page") },
@@ -33,6 +33,7 @@ export const shortcuts: readonly Shortcut[] = [
   { keys: ["w"], does: text("Toggle wrapping of long lines"), act: () => choose({ wrap: !settings.value.wrap }) },
   { keys: ["r"], does: text("Toggle raw lines"), act: () => choose({ raw: !settings.value.raw }) },
   { keys: ["l", "p", "n"], does: text("Show lines, patterns or numbers"), act: (key) => showTab(key) },
+  { keys: ["v"], does: text("Services"), act: () => showTab("s") },
   { keys: ["d"], does: text("What is different?"), act: (key) => showTab(key) },
   { keys: ["b"], does: text("Dashboards and saved searches"), act: () => (panel.value = "boards") },
   { keys: ["h"], does: text("Cluster status"), act: () => (panel.value = "cluster") },

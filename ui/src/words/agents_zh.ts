@@ -157,7 +157,6 @@ export const agentsZh: Record<string, string> = {
   "something else (see “Other keys”)": "其他，使用下方的配置项",
   "Files": "文件",
   "Enter one path per line. * matches any name, and ** matches any directories.": "每行一个路径。* 代表任意名称，** 代表任意目录。",
-  "Services": "服务",
   "Leave empty for all services": "留空：全部服务",
   "Topic": "主题",
   "On machines tagged": "适用于标签",

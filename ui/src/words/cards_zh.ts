@@ -28,6 +28,7 @@ Object.assign(zh, {
   "In common:": "共同点：",
   "New errors": "新错误",
   "Other new errors": "其他新错误",
+  "approximate": "近似",
   "Expand": "展开",
   "Collapse": "收起",
 });

@@ -13,6 +13,7 @@ export const differencesZh: Record<string, string> = {
   "These lines": "这些日志",
   "Other lines": "对比日志",
   "{lines} compared with {others}": "{lines}对比 {others}",
+  "Implied by the search and hidden: {fields}": "已隐藏由搜索条件决定的字段：{fields}",
   "Not compared: {fields}": "未对比：{fields}",
   "There are no lines to compare.": "没有可对比的日志。",
   "Search, or drag across the chart, to compare the selected lines with the rest.": "搜索或在图表上拖选，即可与其余日志对比。",

@@ -25,5 +25,13 @@ export const panelsZh: Record<string, string> = {
   "Delete {name}": "删除 {name}",
   "not firing": "未触发",
   "First seen": "首次出现",
+  "Group": "分组",
+  "Service": "服务",
+  "Errors": "错误",
+  "no service": "无服务名",
+  "1 service": "1 个服务",
+  "{n} services": "{n} 个服务",
+  "Look for changes": "查找变化",
+  "There are too many services, so {lines} could not be shown. Narrow the search.": "服务过多，有 {lines}未能显示。请缩小搜索范围。",
 };
 Object.assign(zh, panelsZh);

@@ -65,8 +65,8 @@ export const standingZh: Record<string, string> = {
   "(A token with the “alert” permission also works.)": "（也可使用具有 alert 权限的令牌。）",
   "Allowed receivers: {names}. Leave empty to show the alert only here": "可用的接收方：{names}。留空则仅在本页显示",
   "This token cannot make this change. Enter an admin token:": "此令牌无权修改。需要管理员的令牌：",
-  "Enter an admin token. It is kept only until you close this page.":
-    "修改需要管理员的令牌。关闭页面后不会保留。",
+  "Saving requires an admin token. It is kept only until you close or reload this page.":
+    "保存需要管理员令牌。令牌仅保留到关闭或刷新本页为止。",
 
   // Text for the alert and output form.
   "Name": "名称",

@@ -115,6 +115,10 @@ export const zh: Record<string, string> = {
   "Exclude lines with this value": "排除此值的行",
   "Search all logs for this value": "在所有日志中查找此值",
   "Show as a column": "显示为列",
+  "Line details": "日志详情",
+  "Previous line": "上一行",
+  "Next line": "下一行",
+  "Close the details": "关闭详情",
   "Surrounding lines": "前后的行",
   "Same source": "同一来源",
   "All sources": "全部来源",
@@ -225,7 +229,7 @@ export const zh: Record<string, string> = {
   "Close": "关闭",
   "Keyboard shortcuts": "快捷键",
   "Go to the search field": "转到搜索框",
-  "Search, or expand the selected line": "搜索，或展开当前行",
+  "Search, or open the selected line": "搜索，或打开当前行",
   "Stop the search, or close the open panel": "停止搜索，或关闭弹出的内容",
   "Next line, previous line": "下一行，上一行",
   "Next page, previous page": "向下翻页，向上翻页",
@@ -304,6 +308,7 @@ export const zh: Record<string, string> = {
 
   // Text for the histogram and tabs that is needed before their panels load.
   "Show as": "显示方式",
+  "Services": "服务",
   "Patterns": "模式",
   "Numbers": "数值",
   "Show lines, patterns or numbers": "显示日志行、模式或数值",

@@ -136,8 +136,12 @@ tour("the tabs and a dashboard", () => `${node.page}?typed=level%3Derror&tab=pat
   await t.at(".patterns .narrowing button:nth-last-child(2)").click();
   await t.dialog("drop rule", ".preview p");
   await t.at("dialog .close").click();
-  await t.at("#tabs button:nth-of-type(4)").click();
+  await t.at("#tabs button:nth-of-type(2)").click();
+  await t.see("services", "#services tbody tr", ".tab");
+  await t.at("#tabs button:nth-of-type(5)").click();
   await t.see("differences", "#differences tbody tr", ".tab");
+  await t.watched.page.goto(`${node.page}?typed=served&tab=numbers&field=duration_ms`);
+  await t.see("ungrouped numbers", ".numbers tbody tr", ".tab");
   await t.watched.page.goto(`${node.page}?typed=served&tab=numbers&field=duration_ms&by=path`);
   await t.see("numbers", ".curves canvas", ".tab");
   await t.at("#pin").click();

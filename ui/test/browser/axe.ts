@@ -32,7 +32,7 @@ export class Audit {
     for (const [colorScheme, rules] of [["light", allRules], ["dark", colourRules]] as const) {
       if (colorScheme === "dark" && within !== "html" && !this.partsInDark) continue;
       await page.emulateMedia({ colorScheme });
-      const found = await page.evaluate(seriousViolations, [within, rules] as const);
+      const found = await page.evaluate(violationsIn, [within, rules] as const);
       this.violations.push(...found.map((one) => `${screen} (${colorScheme}): ${one}`));
       await this.w.screenshot(`${this.name}-${screen.replaceAll(" ", "-")}-${colorScheme}`);
     }
@@ -51,12 +51,11 @@ function isSettled(): boolean {
   return document.getAnimations().length === 0 && !busy.some((e) => e.checkVisibility({ visibilityProperty: true }));
 }
 
-async function seriousViolations([within, rules]: readonly [string, axe.RunOptions]): Promise<string[]> {
+async function violationsIn([within, rules]: readonly [string, axe.RunOptions]): Promise<string[]> {
   await new Promise((drawn) => requestAnimationFrame(drawn));
   const injected = (window as unknown as { axe: typeof axe }).axe;
   const { violations } = await injected.run(within, { ...rules, resultTypes: ["violations"], preload: false });
-  return violations.flatMap(({ id, impact, nodes }) => {
-    if (impact !== "critical" && impact !== "serious") return [];
+  return violations.flatMap(({ id, nodes }) => {
     const examples = nodes.slice(0, 3).map((n) => `\n    ${n.html.slice(0, 200)}\n    ${n.failureSummary?.split("\n")[1]}`);
     return `${id} in ${nodes.length} elements${examples.join("")}`;
   });

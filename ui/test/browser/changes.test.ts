@@ -17,7 +17,7 @@ const finding = (service: string) => ({
 const five = { ...quiet, findings: ["a", "b", "c", "d", "e"].map((name) => ({ ...finding(name), symptoms: [finding("web")] })) };
 
 for (const [width, report] of [[1366, five], [1366, quiet], [390, five], [390, quiet]] as const) {
-  test(`changes: the lines come first, and ${report.findings.length} findings do not move them at ${width} px`, async () => {
+  test(`changes: the lines come first, and ${report.findings.length} findings ${report === quiet ? "give them more space" : "do not move them"} at ${width} px`, async () => {
     const gate = new EventEmitter();
     const [linesEnd, answer] = [once(gate, "lines"), once(gate, "answer")];
     mock.query = async (_p, res) => {
@@ -38,10 +38,13 @@ for (const [width, report] of [[1366, five], [1366, quiet], [390, five], [390, q
     gate.emit("lines");
     await w.text("#state", /^$/);
     const place = () => w.page.locator(".row", { hasText: "declined" }).boundingBox();
-    const before = await place();
+    const [before, bars, list] = [await place(), await heightOf(w, "#bars"), await heightOf(w, "#list")];
     gate.emit("answer");
     await w.text("#changes", report === quiet ? /Nothing stands out/ : /a: a new error<img src=x>.*58 lines, usually 0/);
-    assert.deepEqual(await place(), before);
+    if (report === quiet) assert.ok((await heightOf(w, "#list")) > list + 100);
+    else assert.deepEqual(await place(), before);
+    assert.equal(await heightOf(w, "#bars"), bars);
+    if (width === 1366) assert.ok(list >= 0.55 * 768, `${list} px`);
     assert.equal(await w.page.evaluate(() => document.documentElement.scrollWidth), width);
     await w.close();
   });
@@ -79,7 +82,7 @@ test("changes: the user can ask what changed within a search, and opening one of
   await w.page.getByRole("button", { name: "Meanwhile: web" }).nth(4).click();
   await mock.receives("q", "card declined");
   assert.equal(mock.last().get("extract"), "in (?P<took>.+s)");
-  assert.equal(Date.parse(mock.last().get("from")!), Date.parse(from));
+  assert.equal(Date.parse(mock.last().get("from")!), Date.parse(from) - 15 * 60_000);
   await w.text("#count", /^1 line$/);
   assert.equal(await w.page.locator("#changes li").count(), 3);
   assert.deepEqual(asked, ["card 1d no"]);
@@ -240,3 +243,16 @@ test("changes: minor new errors are listed after the findings, and they rule out
   await mock.receives("q", "post");
   await w.close();
 });
+
+for (const report of [five, quiet]) {
+  test(`changes: a phone shows the whole subtitle above ${report.findings.length} findings`, async () => {
+    const w = await openWith({ ...report, coarse: true, sampled: true }, 390);
+    const isWhole = () => w.page.locator("#changes [role=status]").evaluate((e) =>
+      e.scrollHeight <= e.clientHeight && e.getBoundingClientRect().bottom <= document.querySelector("#changes li, #head")!.getBoundingClientRect().top);
+    assert.ok(await isWhole());
+    if (report === five) await w.page.getByRole("button", { name: "and 2 more" }).click();
+    await w.text("#changes [role=status]", /Rare patterns.*are estimates$/);
+    assert.ok(await isWhole());
+    await w.close();
+  });
+}

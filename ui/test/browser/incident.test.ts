@@ -50,13 +50,9 @@ async function readable(w: Watched, words: string): Promise<Locator> {
   return button;
 }
 
-// A finding's time range starts at a time bucket boundary, so it may miss a few of the incident's earliest lines.
 async function lists(w: Watched, search: RegExp, planted: readonly number[]): Promise<void> {
   await w.page.waitForURL(search);
-  const from = Date.parse(new URL(w.page.url()).searchParams.get("from")!);
-  const lines = planted.filter((at) => at >= from).length;
-  assert.ok(lines >= 0.9 * planted.length, `${lines} of ${planted.length}`);
-  await w.text("#count", new RegExp(`^${lines} lines$`));
+  await w.text("#count", new RegExp(`^${planted.length} lines$`));
 }
 
 test("incident: the three detected changes are visible immediately, and clicking one shows its log lines", options, async () => {
@@ -72,6 +68,10 @@ test("incident: the three detected changes are visible immediately, and clicking
   await exception.click();
   await lists(w, /_pattern/, incident.exceptions);
   for (const line of await w.lines()) assert.match(line, /Booking failed/);
+  await w.page.locator(".row .time").last().click();
+  await w.text("#line", /SeatMapException/);
+  await w.text(".version-marks", /^booking 3\.8\.0$/);
+  await w.text("#side", /version3\.8\.0/);
   await take(w.page, "finding");
 
   await slowness.click();
@@ -87,15 +87,16 @@ test("incident: the three detected changes are visible immediately, and clicking
   await w.close();
 });
 
-test("incident: the first screen has at most 50 controls", options, async () => {
+test("incident: the first screen gives 55% of its height to the lines, and has at most 33 controls outside the sidebar", options, async () => {
   const w = await open();
   await w.fullBar();
   await w.text("#changes", /Preceded by:/);
   await w.text("#side", /booking/);
   await w.text("#bars", /error/);
-  const controls = w.page.locator(":is(button, a, input, select, summary):visible");
+  const controls = w.page.locator(":is(button, a, input, select, summary):not(#side *):visible");
   const names = await controls.evaluateAll((all) => all.map((e) => e.ariaLabel ?? e.textContent));
-  assert.ok(names.length <= 50, `${names.length}: ${names.join(" | ")}`);
+  assert.ok(names.length <= 33, `${names.length}: ${names.join(" | ")}`);
+  assert.ok((await w.page.locator("#list").boundingBox())!.height >= 0.55 * 768);
   await w.close();
 });
 
@@ -153,5 +154,53 @@ test("incident: the comparison view does not report the service that the search 
   const rows = (await differences(w)).join("\n");
   assert.match(rows, /^version=3\.8\.0 /m);
   assert.doesNotMatch(rows, /^\w+=booking |^customer=/m);
+  await w.close();
+});
+
+test("incident: the comparison view hides the fields that restate the search, but not its causes", options, async () => {
+  const w = await open();
+  const cases: [search: string, hidden: RegExp, shown: RegExp][] = [
+    ["status>=500", /^(status|level|msg)=/m, /^path=\/bookings 100/m],
+    ["status=502 OR status=409", /^(status|level)=/m, /^path=\/bookings 100/m],
+    ["host=booking-0", /^(host|service)=/m, /^version=3\.8\.0/m],
+    ["upstream", /^msg=/m, /^status=502 100/m],
+    ["level=error -path=/shows", /^level=|^path=\/shows/m, /^path=\/bookings/m],
+  ];
+  for (const [search, hidden, shown] of cases) {
+    await w.page.goto(`${nodes[0]!.page}?typed=${encodeURIComponent(search)}&tab=differences&against=rest`);
+    const rows = (await differences(w)).join("\n");
+    assert.doesNotMatch(rows, hidden);
+    assert.match(rows, shown);
+    await w.text(".tab .summary", /Implied by the search and hidden: \w/);
+  }
+  await w.close();
+});
+
+test("incident: a deployment stays marked if none of its lines match, and under another service's finding that it preceded", options, async () => {
+  const w = await open("?typed=version%3D3.7.4");
+  await w.text(".version-marks", /^booking 3\.8\.0$/);
+  await w.page.goto(nodes[0]!.page);
+  await w.page.getByRole("button", { name: "gateway: a new error" }).click();
+  await w.page.waitForURL(/_pattern/);
+  assert.ok(Date.parse(new URL(w.page.url()).searchParams.get("from")!) < incident.deployed - 4 * 60_000);
+  await w.text(".version-marks", /^booking 3\.8\.0$/);
+  await w.close();
+});
+
+test("incident: the Services tab lists the failing services first, and leads to a service's lines and findings", options, async () => {
+  const w = await open();
+  await w.page.locator("#tabs").getByRole("button", { name: "Services" }).click();
+  await w.text("#services tbody", /^booking.*a new error.*slower.*gateway.*a new error.*catalog[\d,]+0$/);
+  const gateway = w.page.locator("#services tbody tr").nth(1);
+  assert.equal(await gateway.locator(".failing").textContent(), String(incident.exceptions.length));
+  assert.deepEqual(await gateway.locator("path").evaluateAll((all) => all.map((e) => e.getAttribute("fill"))), ["var(--level-info)", "var(--level-error)"]);
+  await w.text(".version-marks", /booking/);
+  await take(w.page, "services");
+  await gateway.locator("svg").click();
+  await w.text("#list", /served/);
+  assert.equal(await w.page.locator("#q").inputValue(), "service_name=gateway");
+  await w.page.goBack();
+  await w.page.locator("#services").getByRole("button", { name: "SeatMapException" }).click();
+  await lists(w, /_pattern/, incident.exceptions);
   await w.close();
 });

@@ -81,7 +81,6 @@ test("jobs: if a node goes down during a session, a single notice reports it and
   assert.equal(said.length, 1);
   assert.ok((await said[0]!.boundingBox())!.height < 34);
   await p.watched.text("#members", /^Problem/);
-  await take(p.page, "node-dies");
   await p.watched.close();
 
   await chinese.ask("receipt");

@@ -125,7 +125,7 @@ test("lines: a 1 MiB line is truncated, and the user can reveal more of it step 
   assert.equal((await w.page.locator(".whole").textContent())!.length, 65536);
   const panel = (await w.page.locator(".panel").boundingBox())!;
   const next = (await w.page.locator(".row").nth(1).boundingBox())!;
-  assert.ok(next.y >= panel.y + panel.height - 1, "the next row is below the panel");
+  assert.ok(next.x + next.width <= panel.x, "the next row is beside the panel");
   await w.close();
 });
 
@@ -243,7 +243,7 @@ test("lines: the list can be used with the keyboard alone", async () => {
   await w.page.keyboard.press("ArrowDown");
   await w.page.keyboard.press("ArrowDown");
   await w.page.keyboard.press("Enter");
-  await w.text(".row > [aria-selected=true] .whole", /card declined/);
+  await w.text("#line .whole", /card declined/);
   assert.equal(await w.page.locator(".row > [aria-expanded=true]").count(), 1);
   await w.page.keyboard.press("Enter");
   assert.equal(await w.page.locator(".panel").count(), 0);

@@ -89,7 +89,6 @@ test("standing: on a real node, an admin token can turn a search into an alert, 
   await w.page.getByLabel("Token").fill(bob);
   await w.page.keyboard.press("Enter");
   await w.page.getByRole("button", { name: "Alert me" }).click();
-  await w.page.getByRole("button", { name: "Save" }).click();
   await w.page.getByLabel(/admin token/).fill(ops);
   await w.page.keyboard.press("Enter");
   await w.text("dialog h3", /^burnt$/);
@@ -97,4 +96,22 @@ test("standing: on a real node, an admin token can turn a search into an alert, 
   await w.text("#firing", /^burnt firing since/);
   await w.text("dialog .lines-of", /the tea is burnt/);
   await w.close(/status of 40[13]/);
+});
+
+test("login: an admin saves with the token that they signed in with, and after a reload is prompted before saving", options, async () => {
+  const w = await Watched.open(browser, node.page + "?q=spilled");
+  const click = (name: string) => w.page.getByRole("button", { name, exact: true }).click();
+  await w.page.getByLabel("Token").fill(tokens.ops);
+  await w.page.keyboard.press("Enter");
+  await click("Alert me");
+  await click("Save");
+  await w.text("dialog h3", /^spilled$/);
+  assert.doesNotMatch(await w.page.evaluate(() => JSON.stringify([localStorage, sessionStorage, document.cookie])), /oklog_/);
+
+  await w.page.goto(node.page + "?q=cold");
+  await click("Alert me");
+  await w.page.getByLabel(/admin token/).fill(tokens.ops);
+  await click("Save");
+  await w.text("dialog h3", /^cold$/);
+  await w.close(/status of 401/);
 });

@@ -61,7 +61,8 @@ function isInSight(w: Watched, selector: string, text: string): Promise<boolean>
 test("side: the sidebar lists services first, stays compact with 100 services, and allows several values to be selected", options, async () => {
   const w = await open();
   await w.text("#side", /^services\d.*level.*trace/);
-  assert.equal(await w.page.locator(":is(#side, .row) :is(button, a, input, summary):visible").count(), 18);
+  assert.ok(await w.page.locator("#side").evaluate((e) => e.scrollHeight <= e.clientHeight), "the sidebar needs no scrolling");
+  assert.equal(await w.page.locator(".row :is(button, a, input, summary):visible").count(), 0);
   await w.screenshot("services");
   for (const [level, count, box] of [["warn", 200, "level=warn"], ["error", 402, "level=warn,error"], ["warn", 202, "level=error"]] as const) {
     await value(w, `level=${level}`).click();
@@ -134,7 +135,7 @@ test("rows: a trace from OTLP, from GELF or in a wrapped JSON line is shown with
     for (const row of await w.page.locator(".row").all()) {
       await row.locator(".time").click();
       await w.text(".whole summary", /^7 more frames/);
-      assert.match(await row.locator(".whole").first().innerText(), /^System\.Exception: no card\n( {3}at Shop\.Cart\.<Pay>\S+\n+){2}7 more frames/);
+      assert.match(await w.page.locator(".whole").first().innerText(), /^System\.Exception: no card\n( {3}at Shop\.Cart\.<Pay>\S+\n+){2}7 more frames/);
       await w.screenshot("field-trace");
       await row.locator(".time").click();
     }
@@ -152,11 +153,11 @@ test("rows: a row shows an exception and its cause, and collapses stack frames, 
     assert.doesNotMatch(await row.innerText(), /Chain/);
     await row.locator(".time").click();
     await w.text(".whole", /Caused by/);
-    assert.match(await row.locator(".whole").first().innerText(), /no tier\n(\tat .*\n+){2}498 more frames · org\.apache\nCaused by/);
-    assert.match((await row.locator(".fields tr").first().textContent())!, /^topicdefault\+/, "values come before buttons");
+    assert.match(await w.page.locator(".whole").first().innerText(), /no tier\n(\tat .*\n+){2}498 more frames · org\.apache\nCaused by/);
+    assert.match((await w.page.locator(".fields tr").first().textContent())!, /^topicdefault\+/, "values come before buttons");
     await w.screenshot("frames");
-    await row.getByText("498 more frames").click();
-    assert.equal((await row.locator(".whole").first().innerText()).split("\n\tat ").length, 501);
+    await w.page.getByText("498 more frames").click();
+    assert.equal((await w.page.locator(".whole").first().innerText()).split("\n\tat ").length, 501);
     await row.locator(".time").click();
   }
   await w.page.keyboard.press("w");

@@ -20,12 +20,13 @@ function answerFields(): void {
       : json(res, { fields, sample: { lines: 1000, of: 1000 } });
 }
 
-test("side: expanding a field in the sidebar counts its values, and each value can be included in or excluded from the search", async () => {
+test("side: a field in the sidebar shows estimates until it is counted, and each value can be included in or excluded from the search", async () => {
   answerFields();
   const w = await Watched.open(browser, `${home}?q=tea`);
   const side = w.page.getByRole("complementary", { name: "Fields" });
   await side.getByText("web1").waitFor();
-  await side.getByText("status").click();
+  await w.text("#side", /^status200~88 %/);
+  await side.getByRole("button", { name: "Count all lines" }).first().click();
   await w.text("#side", /<b>50212,345/);
   await side.getByRole("button", { name: "Only status=200" }).hover();
   await side.getByRole("button", { name: "Exclude status=200" }).click();
@@ -51,7 +52,8 @@ test("side: the sidebar is a single tab stop with arrow-key navigation, and is a
   await side.locator('[tabindex="0"]').focus();
   await w.page.keyboard.press("ArrowDown");
   await w.page.keyboard.press("Enter");
-  await side.getByRole("button", { name: "Only host=web1" }).waitFor();
+  await side.getByRole("button", { name: "Only status=200" }).waitFor({ state: "detached" });
+  await w.page.keyboard.press("ArrowDown");
   await w.page.keyboard.press("ArrowDown");
   await w.page.keyboard.press("Enter");
   await w.text("#conditions", /^host=web1$/);
@@ -90,7 +92,7 @@ const listed = (w: Watched) => w.page.locator("#side summary").evaluateAll((all)
 
 test("side: the sidebar offers namespace and pod first, and omits fields that have one value or repeat the services", async () => {
   answerPods();
-  const w = await Watched.open(browser, home);
+  const w = await Watched.open(browser, home, { viewport: { width: 1280, height: 570 } });
   await w.text("#side", /^servicea-api.*All 6 fields$/);
   assert.deepEqual(await listed(w), ["service", "level", "namespace", "k8s.pod.name"]);
   await w.page.getByRole("button", { name: "All 6 fields" }).click();

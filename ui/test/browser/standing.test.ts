@@ -96,7 +96,6 @@ test("standing: a search can be previewed and saved as an alert, using an admin 
   await w.text(".preview", /This alert would not have fired/);
   await w.page.getByLabel("Notify").fill("https://hook.example/x");
   await w.page.getByLabel("Include what changed").check();
-  await w.page.getByRole("button", { name: "Save" }).click();
   const token = w.page.getByLabel(/admin token/);
   await token.fill("oklog_ann");
   await token.press("Enter");

@@ -41,7 +41,7 @@ test("words: there is a Chinese text for each that the page says", () => {
 });
 
 test("words: the first screen needs none of the texts that are loaded with the panels", () => {
-  const entries = ["main.tsx", "view/bars/plot.tsx", "view/changes/cards.tsx"];
+  const entries = ["main.tsx", "view/bars/plot.tsx", "view/changes/cards.tsx", "view/list/panel.tsx"];
   const files = new Set(entries.map((file) => join(process.env.OKLOG_UI!, "src", file)));
   for (const file of files) {
     const code = readFileSync(file, "utf8");

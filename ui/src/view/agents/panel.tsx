@@ -6,6 +6,7 @@ import { said } from "../../node/said.ts";
 import { fleet, fleetTrouble, inputs, watchAgents } from "../../state/agents.ts";
 import { agentsPlace, openedMachine, shownState, views, type View } from "../../state/agents_place.ts";
 import { useGuest } from "../../state/loaded.ts";
+import { adminToken } from "../../state/login.ts";
 import { number, t, text } from "../../words/words.ts";
 import { Button, withCode } from "../controls.tsx";
 import { ChangeView } from "./change.tsx";
@@ -37,7 +38,7 @@ export function AgentsPanel(): JSX.Element {
       {!fleet.value && !trouble && <p>{t("loading …")}</p>}
       {fleet.value && <Tabs />}
       {fleet.value && <CurrentView />}
-      {fleet.value && guest && <p class="quiet guest">{t("You will be asked for an admin token when you make a change.")}</p>}
+      {fleet.value && guest && !adminToken.value && <p class="quiet guest">{t("You will be asked for an admin token when you make a change.")}</p>}
       <datalist id="agents-tags">
         {[...new Set(fleet.value?.agents.flatMap((a) => a.tags))].sort().map((tag) => <option value={tag} />)}
       </datalist>

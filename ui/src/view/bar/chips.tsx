@@ -99,7 +99,7 @@ function Choices({ chip, at }: ChipProps): JSX.Element {
   );
   return (
     <>
-      <h3>{meaningOf(chip, draft.value)}</h3>
+      <h2>{meaningOf(chip, draft.value)}</h2>
       <input ref={field} type="text" aria-label={t("Condition")} defaultValue={chip.text} onKeyDown={onEnter(edited)} {...plainText} />
       {other && choice(t("Invert: {condition}", { condition: patternLabel(other) ?? labelOf(other, regex) }), () => replaceChip(at, other))}
       {choice(chip.off ? t("Enable") : t("Disable"), () => replaceChip(at, { ...chip, off: !chip.off }))}

@@ -15,7 +15,7 @@ const SavedSearches = later(async () => (await import("../saved/menu.tsx")).Save
 export function Searches(): JSX.Element {
   return (
     <Menu name={t("Saved and recent searches")} button="☆" whileOpen={<SavedSearches />}>
-      {recent.value.length > 0 && <h3>{t("Recent")}</h3>}
+      {recent.value.length > 0 && <h2>{t("Recent")}</h2>}
       {recent.value.map((k) => <SearchButton kept={k} />)}
     </Menu>
   );

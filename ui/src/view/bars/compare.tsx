@@ -25,7 +25,7 @@ export function Compare(): JSX.Element {
   const chosen = results.value.search.view.compare;
   return (
     <>
-      <h3>{t("Compare with an earlier period")}</h3>
+      <h2>{t("Compare with an earlier period")}</h2>
       {comparisons.filter((c) => c !== "" || chosen !== "").map((compare) => (
         <Button key={compare} class="choice" aria-pressed={compare === chosen} onClick={() => changeView({ compare })}>
           {t(names[compare])}

@@ -13,7 +13,7 @@ const offeredMax = 5;
 export function CountBy(): JSX.Element {
   return (
     <>
-      <h3>{t("Count by")}</h3>
+      <h2>{t("Count by")}</h2>
       {[...groupingFields(fields.value.filter((f) => f.lines > 0)).slice(0, offeredMax), ""].map((by) => (
         <Button key={by} class="choice" onClick={() => changeView({ tab: "numbers", stat: "count", by })}>
           <LineText text={by || `${t("others")} …`} />

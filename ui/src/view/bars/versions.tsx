@@ -2,12 +2,13 @@
 
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
+import { isVersion } from "../../node/fields.ts";
 import type { Histogram } from "../../node/histogram.ts";
 import { moment } from "../../search/clock.ts";
 import { useCounted, type Counter } from "../../state/counted.ts";
-import { fields, summarise } from "../../state/fields.ts";
+import { fields, summarise, summarised } from "../../state/fields.ts";
 import { results } from "../../state/page.ts";
-import { isVersion, newVersions, type Version } from "../../state/versions.ts";
+import { newVersions, type Version } from "../../state/versions.ts";
 import { LineText } from "../../text/line_view.tsx";
 import { t } from "../../words/words.ts";
 
@@ -17,8 +18,8 @@ const nameChars = 60;
 export function Versions({ h }: { h: Histogram }): JSX.Element {
   const of = results.value;
   useEffect(() => void summarise(of), [of]);
-  const field = fields.value.find((f) => isVersion(f.name))?.name;
-  const counter: Counter<Version[]> = async (s, range, stale) => ({ state: "done", value: await newVersions(s, field!, range, stale) });
+  const known = fields.value.map((f) => f.name).filter(isVersion);
+  const counter: Counter<Version[]> = async (s, range, stale) => ({ state: "done", value: await newVersions(s, known, range, stale) });
   const mark = ({ name, time }: Version) => {
     const at = (100 * (time - h.from)) / (h.width * h.counts.length);
     return (
@@ -27,5 +28,5 @@ export function Versions({ h }: { h: Histogram }): JSX.Element {
       </li>
     );
   };
-  return <ul class="version-marks">{useCounted(of, field ? counter : undefined, [field]).value?.map(mark)}</ul>;
+  return <ul class="version-marks">{useCounted(of, summarised.value === of ? counter : undefined, [known.join()]).value?.map(mark)}</ul>;
 }

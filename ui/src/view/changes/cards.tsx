@@ -13,15 +13,13 @@ import { LineText } from "../../text/line_view.tsx";
 import { andMore, joined, t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
 import { Spark } from "../spark.tsx";
+import { adoptStyles } from "../styles.ts";
 import { shortcoming } from "../tabs/shortcoming.tsx";
 import { fold, useFolding } from "./fold.ts";
 import { causeOf, eventText, figuresOf, partsOf, severityOf, slowElsewhere, timeOf, titleOf, verdictOf } from "./texts.ts";
 import styles from "./cards.css?inline";
 
-// The cards' styles are loaded with their code, to keep the initial page load small.
-const sheet = new CSSStyleSheet();
-sheet.replaceSync(styles);
-document.adoptedStyleSheets.push(sheet);
+adoptStyles(styles);
 
 const cardsMax = 3;
 
@@ -42,7 +40,7 @@ export function Cards(): JSX.Element {
   const errors = newErrors.slice(0, inFull ? undefined : free && errorsMax);
   const all = findings.length + newErrors.length;
   const more = all - cards.length - errors.length;
-  const verdict = isBusy ? t("counting …") : verdictOf(answer);
+  const verdict = isBusy ? t("counting …") : verdictOf(answer, narrow.value && !inFull && all > 0);
   const show = (details: boolean, asRow: boolean) => {
     showDetails(details);
     fold(asRow);

@@ -30,11 +30,13 @@ export function severityOf({ kind, level }: Finding): "error" | "warn" | "info" 
 }
 
 // In English, this uses the node's title, so that a card has the same title as in `oklog changes`.
-export function titleOf(f: Finding): string {
+export function headlineOf(f: Finding): string {
   const known = f.kind === "silent" && f.lines > 0 ? text("far fewer lines") : titles[`${f.kind} ${severityOf(f)}`];
   const translated = known && (t(known) !== known || !f.title) && joined(t(known), f.value);
-  return `${f.service || t("all services")}: ${translated || f.title}`;
+  return translated || f.title;
 }
+
+export const titleOf = (f: Finding): string => `${f.service || t("all services")}: ${headlineOf(f)}`;
 
 // Splits an example into its message, its exception and its root cause, any of which may be the last part.
 export const partsOf = ({ summary }: Fact): string[] => summary.split(" ← ");
@@ -69,16 +71,16 @@ export const timeOf = ({ since, until }: Finding): string => (until ? between(si
 export const eventText = ({ since, service, value, summary, similarLines }: Fact): string =>
   joined(`${service} ${value}`.trim(), minuteOf(since), !value && joined(summary, t("similar lines: {n}", { n: similarLines })));
 
-// An incomplete result must not be reported as "Nothing stands out".
-export function verdictOf(answer: Counted<Report>): string {
+// An incomplete result must not be reported as "Nothing stands out". If `brief` is true, one word replaces the caveats.
+export function verdictOf(answer: Counted<Report>, brief = false): string {
   if (answer.status === 404) return t("This node runs an older version that cannot detect changes.");
   const [report, problem] = [answer.value, shortcoming(answer)];
   if (!report) return problem;
   if (report.history === "too_little") return problem || t("There is too little history to compare with.");
+  const caveats = joined(report.coarse && t("Rare patterns and values were left out"), report.sampled && t("Durations and percentages are estimates"));
   return joined(
     problem || (report.findings.length + report.newErrors.length === 0 && t("Nothing stands out")),
     t("Compared with {time}", { time: between(report.usualFrom, report.usualTo) }),
-    report.coarse && t("Rare patterns and values were left out"),
-    report.sampled && t("Durations and percentages are estimates"),
+    caveats && brief ? t("approximate") : caveats,
   );
 }

@@ -55,11 +55,12 @@ export function DifferencesTab(): JSX.Element {
   );
 }
 
-function summaryOf({ rows, ofRequests, lines, otherLines, skipped }: Differences): string {
+function summaryOf({ rows, ofRequests, lines, otherLines, hidden, skipped }: Differences): string {
   if (lines === 0 || otherLines <= 0) return t("There are no lines to compare.");
   return joined(
     rows.length + ofRequests.length === 0 && t("Nothing stands out"),
     t("{lines} compared with {others}", { lines: lineCount(lines), others: lineCount(otherLines) }),
+    hidden.length > 0 && t("Implied by the search and hidden: {fields}", { fields: hidden.join(", ") }),
     skipped.length > 0 && t("Not compared: {fields}", { fields: joined(...skipped) }),
   );
 }

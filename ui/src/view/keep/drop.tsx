@@ -77,7 +77,7 @@ export function DropForm(): JSX.Element {
         {answer && !plan && <Refusal written={{ kind: "refused", why: answer.why }} />}
       </div>
       <div class="decide">
-        <Refusal written={written} />
+        <Refusal written={written} ahead />
         <button type="submit" class={anyway ? "grave" : "main"} disabled={!plan}>
           {anyway ? t("Save anyway") : t("Save")}
         </button>

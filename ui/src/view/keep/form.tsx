@@ -41,7 +41,7 @@ export function KeepForm({ first, keeping, close }: { first: Change; keeping: Ke
         {answer && !plan && <Refusal written={{ kind: "refused", why: answer.why }} />}
       </div>
       <div class="decide">
-        <Refusal written={written} />
+        <Refusal written={written} ahead />
         <button type="submit" class={anyway ? "grave" : "main"} disabled={!plan || Boolean(plan.refusal)}>
           {anyway ? t("Save anyway") : t("Save")}
         </button>

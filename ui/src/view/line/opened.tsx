@@ -1,70 +1,44 @@
-// Shows the full text and the fields of an expanded line below its row.
+// Shows the full text and the fields of the open line.
 
 import type { JSX } from "preact";
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { localTime } from "../../search/clock.ts";
 import { withFixedTimes } from "../../search/range.ts";
 import { toAddress } from "../../search/search.ts";
 import type { Line } from "../../state/lines.ts";
 import { results } from "../../state/page.ts";
-import type { Reading } from "../../state/reading.ts";
-import { narrow } from "../../state/settings.ts";
+import { searchAround } from "../../state/reading.ts";
 import { fieldsOf } from "../../text/fields.ts";
-import { cut } from "../../text/line_view.tsx";
+import { cut, LineText } from "../../text/line_view.tsx";
 import { stackOf } from "../../text/stack.ts";
 import { reach, withoutCr } from "../../text/visible.ts";
-import { counted, number, t } from "../../words/words.ts";
+import { counted, joined, number, t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
 import { useMarks } from "../list/cells.tsx";
 import { CopyButton } from "./copy.tsx";
 import { Fields } from "./fields.tsx";
 import { Frames } from "./frames.tsx";
-import "./line.css";
 
 const firstChars = 8 * 1024; // The number of characters that are rendered in the first frame.
 const shownChars = 32 * 1024; // The number of characters rendered in the next frame, and added on each request for more.
 
-interface OpenedProps {
-  line: Line;
-  marks: readonly number[]; // The offsets of the matches.
-  reading: Reading;
-}
-
-export function Opened({ line, marks, reading }: OpenedProps): JSX.Element {
-  const around = reading.around.value.has(line.key);
+export function Opened({ line }: { line: Line }): JSX.Element {
+  const marks = useMarks(line.line);
   const text = withoutCr(line.line);
   const fields = useMemo(() => fieldsOf(text), [text]);
   const inField = useMemo(() => stackOf("", fields)?.text ?? "", [fields]);
   const stackMarks = useMarks(inField);
-  const self = useRef<HTMLDivElement>(null);
-  useEffect(() => {
-    const once = requestAnimationFrame(() => {
-      const row = self.current?.closest(".row");
-      if (!row) return;
-      const fits = row.clientHeight <= row.closest("#list")!.clientHeight;
-      row.scrollIntoView({ block: fits ? "nearest" : "start" });
-    });
-    return () => cancelAnimationFrame(once);
-  }, []);
-  const toggleAround = () => {
-    reading.look(line, around ? "nothing" : "source");
-    if (around || !narrow.value) return;
-    // A phone screen is too small to show both the details and the surrounding lines.
-    self.current!.closest<HTMLElement>("#list")!.focus({ preventScroll: true });
-    reading.toggle(line);
-  };
   return (
-    <div class="panel" role="gridcell" ref={self}>
-      {inField && <Whole text={inField} marks={stackMarks} />}
-      <Whole text={text} marks={marks} />
-      <div class="named-values">
-        <Fields line={line} fields={fields} stack={inField} />
-      </div>
+    <div class="panel">
       <div class="facts">
-        <Button aria-pressed={around} onClick={toggleAround}>
-          {t("Surrounding lines")}
-        </Button>
+        <b><LineText text={joined(localTime(line.time).time, line.level, line.service)} /></b>
         <CopyButton text={() => line.line}>{t("Copy line")}</CopyButton>
         <CopyButton text={() => linkTo(line)}>{t("Copy link")}</CopyButton>
+      </div>
+      {inField && <Whole text={inField} marks={stackMarks} />}
+      <Whole text={text} marks={marks} />
+      <Fields line={line} fields={fields} stack={inField} />
+      <div class="facts">
         {!Number.isNaN(line.time) && <span>{new Date(line.time).toISOString()}</span>}
         <span>{line.ulid}</span>
         <span>{counted(line.line.length, "1 character", "{n} characters")}</span>
@@ -74,11 +48,12 @@ export function Opened({ line, marks, reading }: OpenedProps): JSX.Element {
   );
 }
 
-// Returns a link that opens these results with an absolute time range and this line highlighted.
+// Returns a link that opens these results with an absolute time range and this line highlighted. A surrounding line
+// may not match the search, so its link shows the lines from its source instead.
 function linkTo(line: Line): string {
   const shown = results.value;
-  const here = { ...withFixedTimes(shown.search, shown.covered()), line: line.ulid };
-  return new URL(toAddress(here), location.href).href;
+  const here = shown.lines.all.includes(line) ? withFixedTimes(shown.search, shown.covered()) : searchAround(line, "source");
+  return new URL(toAddress({ ...here, line: line.ulid }), location.href).href;
 }
 
 // Keyboard users can scroll only a box that can receive the focus.

@@ -21,7 +21,7 @@ import { lineCount, number, t } from "../../words/words.ts";
 import { levels } from "../bars/levels.ts";
 import { Frames } from "../line/frames.tsx";
 import type { Look } from "./look.ts";
-import { fitting, leading } from "./widths.ts";
+import { fitting, leading, podLabels } from "./widths.ts";
 
 const textChars = 2048; // The maximum number of characters of a line that a row shows.
 const cellChars = 200;
@@ -71,7 +71,7 @@ function draw(line: Line, marks: readonly number[], look: Look): JSX.Element {
         const value = valueOf(line, name, look.headed ? fields : []).slice(0, cellChars);
         const isLeading = leading.includes(name);
         return (
-          <div class={isLeading ? name.replace(serviceField, "topic") : "field"} role="gridcell" data-name={name} title={isLeading ? origin : value}>
+          <div class={podLabels.includes(name) ? "host" : isLeading ? name.replace(serviceField, "topic") : "field"} role="gridcell" data-name={name} title={isLeading ? origin : value}>
             {name === "level" ? <LineText text={value} ranges={shown.levelMatches ? [0, value.length] : none} /> : <Name text={value} />}
           </div>
         );

@@ -7,16 +7,20 @@ import type { Results } from "../../state/results.ts";
 import { settings } from "../../state/settings.ts";
 import { number, t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
+import { later } from "../dialogs/later.tsx";
 import { Edge, Empty } from "./edge.tsx";
 import { Headings, SortNote, useSort } from "./headings.tsx";
-import { clicked, pressed } from "./input.ts";
+import { cancelOpening, clicked, pressed } from "./input.ts";
 import { tracksOf, useLook } from "./look.ts";
 import { Row } from "./row.tsx";
 import { useRows } from "./rows.ts";
 import { useFollowing, useJump, useLoadingNearEnds, usePlace, useSpareHeight } from "./scrolling.ts";
 import { copyInstead, originalLines } from "./selection.ts";
 import { SelectionMenu } from "./selection_menu.tsx";
+import "../line/line.css";
 import "./list.css";
+
+const LinePanel = later(async () => (await import("./panel.tsx")).LinePanel);
 
 export function List({ results }: { results: Results }): JSX.Element {
   const [reading] = useState(() => new Reading());
@@ -36,7 +40,7 @@ export function List({ results }: { results: Results }): JSX.Element {
     updateFollowing();
   };
   const showNewest = () => {
-    reading.opened.value = new Set();
+    reading.opened.value = undefined;
     results.resume();
   };
   const original = () => originalLines(rows.selected, newest ? [...lines].reverse() : lines);
@@ -44,7 +48,7 @@ export function List({ results }: { results: Results }): JSX.Element {
   const items = virtual.getVirtualItems();
   const active = items.find(({ key }) => key === reading.active.value)?.key; // ARIA may only refer to a rendered row.
   return (
-    <div class="lines">
+    <div class="lines" onKeyDown={(e) => pressed(e, rows, reading, jump)}>
       {sort && <SortNote sort={sort} lines={lines.length} results={results} />}
       <div
         id="list"
@@ -57,20 +61,21 @@ export function List({ results }: { results: Results }): JSX.Element {
         style={{ "--columns": tracksOf(look), "--above": `${rows.above}px` }}
         tabindex={0}
         onScroll={scrolled}
+        onMouseDown={cancelOpening}
         onClick={(e) => clicked(e, rows, reading)}
         onCopy={(e) => copyInstead(e, original())}
-        onKeyDown={(e) => pressed(e, rows, reading, jump)}
       >
         {headed && <Headings look={look} results={results} reading={reading} />}
         <div class="all" role="presentation" style={{ height: `${virtual.getTotalSize()}px`, marginBottom: `${spare}px` }}>
           {items.map(({ index, start }) => (
             <Row key={rows.at(index).key} line={rows.at(index)} index={index} top={start} {...shared} />
           ))}
-          {/* The edges follow the rows, so that the Tab key reaches an expanded row first without scrolling away. */}
+          {/* The edges follow the rows, so that the Tab key reaches surrounding lines first without scrolling away. */}
           {lines.length > 0 && !sort && <Edge side={rows.top} at="top" results={results} />}
           {lines.length > 0 && !sort && <Edge side={rows.bottom} at="bottom" results={results} />}
         </div>
       </div>
+      {reading.opened.value && <LinePanel line={reading.opened.value} rows={rows} reading={reading} />}
       {rows.selected && <SelectionMenu results={results} reading={reading} original={original} />}
       <Empty results={results} />
       {results.unseen.value > 0 && (

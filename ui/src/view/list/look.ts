@@ -2,13 +2,14 @@
 
 import type { RefObject } from "preact";
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
+import { serviceField } from "../../node/record.ts";
 import { localTime } from "../../search/clock.ts";
 import { followsRequest } from "../../search/request.ts";
 import type { Line } from "../../state/lines.ts";
 import type { Reading } from "../../state/reading.ts";
 import type { Results } from "../../state/results.ts";
 import { narrow, settings } from "../../state/settings.ts";
-import { leading, widthOf, Widths } from "./widths.ts";
+import { leading, podLabels, widthOf, Widths } from "./widths.ts";
 
 export interface Column {
   name: string;
@@ -27,9 +28,10 @@ export interface Look {
 }
 
 // The maximum column widths, in characters.
-const widthMost = { leading: 14, chosen: 32 };
+const widthMost = { leading: 14, pod: 20, chosen: 32 };
 const headingExtra = { leading: 2, chosen: 5 }; // Extra width for the sort arrow and the remove button.
 const elapsedWidth = "  +119 min".length;
+const crampedChars = 110;
 const gap = 2;
 const edges = 4; // The combined padding on both sides of a row, in characters.
 
@@ -45,7 +47,9 @@ export function useLook(results: Results, reading: Reading, across: number): Loo
   const follows = followsRequest(results.search);
   const since = follows && results.ends.older.value === "end" ? results.lines.first?.time : undefined;
   const dated = !isToday(results.lines.first) || !isToday(results.lines.last);
-  const columns = columnsFor(chosen, widths, raw);
+  // The panel shows where the open line comes from, so a narrow list beside it gives that space to the text.
+  const isCramped = reading.opened.value && !narrow.value && across < crampedChars;
+  const columns = columnsFor(chosen, widths, raw).filter(({ name }) => !isCramped || ["level", serviceField, ...chosen].includes(name));
   return useMemo(() => {
     const others = columns.reduce((sum, c) => sum + c.width + gap, timeWidth(dated, since) + gap);
     const chars = Math.max(20, across - edges - (narrow.value ? 0 : others)); // Phones put columns above the text.
@@ -61,13 +65,13 @@ function columnsFor(chosen: readonly string[], widths: Widths, raw: boolean): Co
   return [...new Set([...first, ...chosen])].map((name) => {
     const kind = chosen.includes(name) ? "chosen" : "leading";
     const needed = Math.max(widths.of(name), headed ? widthOf(name) + headingExtra[kind] : 0);
-    return { name, width: Math.min(needed, widthMost[kind]) };
+    return { name, width: Math.min(needed, widthMost[kind === "leading" && podLabels.includes(name) ? "pod" : kind]) };
   });
 }
 
 // Returns the value for grid-template-columns. The columns shrink first so that the text stays visible.
 export function tracksOf({ dated, since, columns }: Look): string {
-  const text = narrow.value ? "minmax(0, 1fr)" : "minmax(20ch, 1fr)";
+  const text = narrow.value ? "minmax(0, 1fr)" : "minmax(min(36ch, 42%), 1fr)";
   return [`${timeWidth(dated, since)}ch`, ...columns.map((c) => `minmax(0, ${c.width}ch)`), text].join(" ");
 }
 

@@ -6,7 +6,6 @@ import { knownValue } from "../../state/line_values.ts";
 import type { Line } from "../../state/lines.ts";
 import type { Around, Reading, Scope } from "../../state/reading.ts";
 import type { Side } from "../../state/results.ts";
-import { narrow } from "../../state/settings.ts";
 import { t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
 import { Cells, useMarks } from "./cells.tsx";
@@ -20,19 +19,17 @@ interface NearProps {
 }
 
 export function Near({ side, around, look, reading }: NearProps): JSX.Element {
-  const { line, results } = around;
+  const { results } = around;
   void results.version.value;
-  const lines = results.lines.all.filter((l) =>
-    side === "older" ? l.ulid < line.ulid : l.ulid > line.ulid,
-  );
+  const lines = around.on(side);
   const self = useRef<HTMLDivElement>(null);
   useStill(self, side === "older");
-  useCentred(self, side === "older" && lines.length > 0 && results.phase.value === "done");
+  useCentred(self, results.phase.value === "done" && side === "older");
   const more = <Buttons><More side={side} around={around} none={lines.length === 0} /></Buttons>;
   return (
     <div class="near" ref={self}>
       {side === "older" ? more : <Buttons><Which around={around} reading={reading} /></Buttons>}
-      {lines.map((l) => <Neighbour key={l.key} line={l} look={look} />)}
+      {lines.map((l) => <Neighbour key={l.key} line={l} look={look} opened={reading.opened.value === l} />)}
       {side === "newer" && more}
     </div>
   );
@@ -46,9 +43,9 @@ function Buttons({ children }: { children: ComponentChildren }): JSX.Element {
   );
 }
 
-function Neighbour({ line, look }: { line: Line; look: Look }): JSX.Element {
+function Neighbour({ line, look, opened }: { line: Line; look: Look; opened: boolean }): JSX.Element {
   return (
-    <div class="one" role="row" data-level={line.level} data-key={line.key}>
+    <div class="one" role="row" aria-expanded={opened} data-level={line.level} data-key={line.key}>
       <Cells line={line} marks={useMarks(line.line)} look={look} />
     </div>
   );
@@ -82,15 +79,15 @@ function More({ side, around, none }: { side: Side; around: Around; none: boolea
   );
 }
 
-// On a phone, centres the line once its surrounding lines have loaded, so that both sides are visible.
+// Centres the line once its surrounding lines have loaded, so that both sides are visible.
 function useCentred(self: { current: HTMLElement | null }, loaded: boolean): void {
   useEffect(() => {
-    if (!loaded || !narrow.value) return;
+    if (!loaded) return;
     const frame = requestAnimationFrame(() => {
       const list = self.current!.closest("#list")!;
       const { top, height } = list.getBoundingClientRect();
-      const line = self.current!.getBoundingClientRect().bottom;
-      list.scrollBy(0, line + self.current!.nextElementSibling!.firstElementChild!.clientHeight - top - height / 2);
+      const line = self.current!.nextElementSibling!.getBoundingClientRect();
+      list.scrollBy(0, line.top - top - Math.max(0, height - line.height) / 2);
     });
     return () => cancelAnimationFrame(frame);
   }, [loaded]);

@@ -1,9 +1,8 @@
-// Renders one line of the list, with its details and surrounding lines if they are expanded.
+// Renders one line of the list, with its surrounding lines if they are shown.
 
 import type { JSX } from "preact";
 import type { Line } from "../../state/lines.ts";
 import type { Reading } from "../../state/reading.ts";
-import { Opened } from "../line/opened.tsx";
 import { Near } from "./near.tsx";
 import { Cells, useMarks } from "./cells.tsx";
 import type { Look } from "./look.ts";
@@ -19,7 +18,7 @@ interface RowProps {
 
 export function Row({ line, index, top, look, measure, reading }: RowProps): JSX.Element {
   const marks = useMarks(line.line);
-  const opened = reading.opened.value.has(line.key);
+  const opened = reading.opened.value === line;
   const around = reading.around.value.get(line.key);
   const active = reading.active.value === line.key;
   const style = { transform: `translateY(${top}px)` };
@@ -30,7 +29,6 @@ export function Row({ line, index, top, look, measure, reading }: RowProps): JSX
         <div class="one" data-level={line.level} data-key={line.key}>
           <Cells line={line} marks={marks} look={look} />
         </div>
-        {opened && <Opened line={line} marks={marks} reading={reading} />}
       </div>
       {around && <Near side="newer" around={around} look={look} reading={reading} />}
     </div>

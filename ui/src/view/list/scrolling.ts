@@ -48,7 +48,7 @@ export function useFollowing(rows: Rows, reading: Reading): () => void {
     const away = newest ? scrollTop > lastTop.current : scrollTop < lastTop.current;
     lastTop.current = scrollTop;
     // The event from an automatic scroll may arrive after the user has paused, and must not resume following.
-    const stays = results.paused || rows.sort || rows.selected || reading.opened.value.size + reading.around.value.size > 0;
+    const stays = results.paused || rows.sort || rows.selected || reading.opened.value || reading.around.value.size > 0;
     if (isAtNewest(rows)) {
       if (!stays) results.follow(true);
     } else if (away) results.follow(false);

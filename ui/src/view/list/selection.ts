@@ -36,8 +36,8 @@ function lastNodeOf(s: Selection): Node | null {
 
 function keyOf(node: Node | null | undefined): number | undefined {
   const on = node instanceof Element ? node : node?.parentElement;
-  const id = on?.closest(".row")?.querySelector(".own")?.id;
-  return id ? Number(id.slice(1)) : undefined;
+  const owner = on?.closest(".row")?.querySelector<HTMLElement>(".own > .one") ?? on?.closest<HTMLElement>("#line");
+  return owner ? Number(owner.dataset.key) : undefined;
 }
 
 // Returns true if the selection lies within the row's own cells and contains all of the row's text.

@@ -28,9 +28,7 @@ export function selectedText(results: Results, reading: Reading): SelectedText |
   const text = s?.toString().trim() ?? "";
   if (text === "") return undefined;
   const on = s!.anchorNode instanceof Element ? s!.anchorNode : s!.anchorNode?.parentElement;
-  const cells = on?.closest<HTMLElement>(".one") ?? on?.closest(".own")?.querySelector<HTMLElement>(".one");
-  const lists = [results, ...[...reading.around.value.values()].map((a) => a.results)];
-  const line = lists.flatMap((list) => list.lines.all.find((l) => String(l.key) === cells?.dataset.key) ?? [])[0];
+  const line = reading.find(Number(on?.closest<HTMLElement>("[data-key]")?.dataset.key), results);
   if (!line || text.includes("\n") || text.length > searchedChars) return { text };
   const column = on?.closest<HTMLElement>("[data-name]")?.dataset.name;
   const condition = conditionFor(line, text, { column, regex: draft.peek().regex });
@@ -87,7 +85,7 @@ function useRedrawing(): void {
     };
     const listeners = [
       listen(document, "selectionchange", setLast),
-      listen(list, "scroll", setLast),
+      ...[...document.querySelectorAll("#list, .panel, .whole")].map((box) => listen(box, "scroll", setLast)),
       listen(list.parentElement!, "keydown", escaped),
     ];
     return () => listeners.forEach((unlisten) => unlisten());
@@ -98,7 +96,7 @@ function useRedrawing(): void {
 // is off screen.
 function place(menu: HTMLElement): void {
   const text = getSelection()!.getRangeAt(0).getBoundingClientRect();
-  const box = menu.parentElement!.getBoundingClientRect();
+  const box = menu.offsetParent!.getBoundingClientRect();
   const within = (at: number, most: number) => `${Math.max(marginPx, Math.min(at, most - marginPx))}px`;
   const fitsBelow = text.bottom + menu.offsetHeight + 2 * marginPx <= box.bottom;
   const top = fitsBelow ? text.bottom + marginPx : text.top - marginPx - menu.offsetHeight;

@@ -9,7 +9,7 @@ export function focusLines(): void {
   const first = (selector: string) => document.querySelector<HTMLElement>(selector);
   const goal = first('#list, .tab table [tabindex="0"]') ?? first(".tab button, #welcome button");
   goal?.focus();
-  if (goal?.id === "list") goal.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowDown" })); // Select a line.
+  if (goal?.id === "list") goal.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowDown", bubbles: true })); // Select a line.
 }
 
 // This button follows the search box in the tab order, and is visible only while it has the focus.

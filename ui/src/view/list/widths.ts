@@ -7,7 +7,8 @@ import type { Line } from "../../state/lines.ts";
 import { fieldsOf } from "../../text/fields.ts";
 import { withoutCr } from "../../text/visible.ts";
 
-export const leading = ["level", serviceField, "host", "topic"]; // These columns appear automatically.
+export const podLabels = ["pod", "pod_name", "k8s.pod.name", "k8s_pod_name", "kubernetes.pod.name", "kubernetes.pod_name"];
+export const leading = ["level", serviceField, ...podLabels, "host", "topic"]; // These columns appear automatically.
 const sampled = 60; // The number of new lines to sample for columns whose values require parsing the text.
 
 export class Widths {
@@ -16,6 +17,7 @@ export class Widths {
   private readonly differing = new Set<string>();
   private readonly seen = new WeakMap<object, number>(); // The highest line key seen so far in each list.
   private hasOwnTopics = false; // True if a line's topic is neither "default" nor its service name.
+  private hasOwnHosts = false; // True if a line has no pod. Otherwise, the pod replaces the host.
 
   constructor(private readonly chosen: readonly string[]) {}
 
@@ -23,11 +25,11 @@ export class Widths {
     return this.widths.get(name) ?? 0;
   }
 
-  // The level and service columns appear if any line has a value. The host and topic columns appear if values differ.
+  // The level, service and pod appear if any line has a value. The host and topic appear if values differ.
   isWorthShowing(name: string): boolean {
     if (this.chosen.includes(name)) return true;
-    if (name === "level" || name === serviceField) return this.of(name) > 0;
-    return this.differing.has(name) && (name === "host" || this.hasOwnTopics);
+    if (name !== "host" && name !== "topic") return this.of(name) > 0;
+    return this.differing.has(name) && (name === "host" ? this.hasOwnHosts : this.hasOwnTopics);
   }
 
   // Updates the widths from the lines in this list that have not been seen yet.
@@ -38,6 +40,7 @@ export class Widths {
     const every = Math.ceil(fresh.length / sampled);
     fresh.forEach((line, i) => {
       this.hasOwnTopics ||= line.topic !== "default" && line.topic !== line.service;
+      this.hasOwnHosts ||= !podLabels.some((name) => knownValue(line, name));
       for (const name of leading) this.note(name, knownValue(line, name) ?? "");
       if (this.chosen.length === 0 || i % every !== 0) return;
       const fields = fieldsOf(withoutCr(line.line));

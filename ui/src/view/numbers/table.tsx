@@ -22,7 +22,7 @@ export function NumbersTable({ numbers, view }: { numbers: Numbers; view: View }
     <table class="numbers" aria-label={numbersTitle(view)} {...useButtonGrid()}>
       <thead>
         <tr>
-          <th scope="col"><LineText text={view.by} /></th>
+          <th scope="col"><LineText text={view.by || t("Group")} /></th>
           {statistics.map((stat) => <th key={stat} scope="col" class={column(stat)}>{statisticName(stat)}</th>)}
           <th scope="col" class={lines}>{t("Lines")}</th>
           <td />

@@ -37,7 +37,7 @@ export function SavedSearches(): JSX.Element {
       {all === "failed" && <p class="shortcoming">{t("The list could not be loaded.")}</p>}
       {Array.isArray(all) && all.length > 0 && (
         <>
-          <h3>{t("Saved")}</h3>
+          <h2>{t("Saved")}</h2>
           {all.map((one) => <SavedLink key={one.name} to={one} />)}
           <Button class="choice quiet" onClick={() => (panel.value = "boards")}>{t("Rename or delete")} …</Button>
         </>
@@ -51,7 +51,7 @@ export function SavedSearches(): JSX.Element {
 function InBrowser({ share }: { share: () => void }): JSX.Element {
   return (
     <>
-      <h3>{t("Only in this browser")}</h3>
+      <h2>{t("Only in this browser")}</h2>
       {inBrowser.value.map((kept) => (
         <div class="kept">
           <SearchLink search={fromAddress(kept.address).search}>{kept.name}</SearchLink>

@@ -41,19 +41,24 @@ export function isInUse(field: Field): boolean {
 interface GroupProps {
   field: Field;
   most?: number; // This replaces `shownMax`.
+  preview?: boolean; // If true, the field is open by default, but shows only the sample's estimates until it is used.
   only?: readonly string[]; // If set, only these values are shown, because the user searched for them.
 }
 
 export function Group(props: GroupProps): JSX.Element {
-  const { field, only } = props;
+  const { field, only, preview } = props;
   const { name } = field;
-  const open = only !== undefined || openFields.value.includes(name);
+  const isPreview = preview && !Object.hasOwn(turned.value, name);
+  const open = only !== undefined || isPreview || openFields.value.includes(name);
   const counting = beingCounted.value.has(name) && !field.exact;
   return (
     <div class="group">
       <details
         open={open}
         aria-busy={counting}
+        onClick={(e) => {
+          if (isPreview && (e.target as Element).closest("button")) turned.value = { ...turned.value, [name]: true };
+        }}
         onToggle={(e) => {
           const now = e.currentTarget.open;
           if (now !== open && !only) turned.value = { ...turned.value, [name]: now };
@@ -68,15 +73,15 @@ export function Group(props: GroupProps): JSX.Element {
             </span>
           )}
         </summary>
-        {open && <StatisticsOffer field={field} />}
-        {open && <Values {...props} />}
+        {open && !isPreview && <StatisticsOffer field={field} />}
+        {open && <Values {...props} preview={isPreview} />}
       </details>
       <ColumnButton name={name} tabindex={-1} aria-label={t("Show {name} as a column", { name })} />
     </div>
   );
 }
 
-function Values({ field, only, most = shownMax }: GroupProps): JSX.Element {
+function Values({ field, only, preview, most = shownMax }: GroupProps): JSX.Element {
   const [all, showAll] = useState(false);
   const values = field.name === "level" ? byGravity(field.values) : field.values;
   const lines = new Map(values.map((v) => [v.value, v.lines]));
@@ -89,7 +94,8 @@ function Values({ field, only, most = shownMax }: GroupProps): JSX.Element {
       {shown.map((value) => <ValueRow key={value} of={field} value={value} lines={lines.get(value) ?? 0} chosen={chosen.includes(value)} />)}
       {shown.length < offered.length && <Button class="count" onClick={() => showAll(true)}>{t("Show more")}</Button>}
       {all && !only && field.exact && others > 0 && <p>{t("{lines} with other values", { lines: lineCount(others) })}</p>}
-      {needsCount(field) && <Button class="count" onClick={() => void countValues(field.name)}>{t("Count all lines")}</Button>}
+      {/* Any click in a preview opens the field properly, which starts the count. */}
+      {needsCount(field) && <Button class="count" onClick={() => preview || void countValues(field.name)}>{t("Count all lines")}</Button>}
     </>
   );
 }

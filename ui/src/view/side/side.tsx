@@ -4,7 +4,7 @@
 import { signal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { Field } from "../../node/fields.ts";
+import { isVersion, type Field } from "../../node/fields.ts";
 import { serviceField } from "../../node/record.ts";
 import { asksForAll } from "../../search/search.ts";
 import { countFields, fields, hasOneValue, sampledFields, sampledLines, summarise } from "../../state/fields.ts";
@@ -21,7 +21,9 @@ import "./side.css";
 
 const Found = later(async () => (await import("./found.tsx")).Found);
 
-const controlsMax = 18; // The maximum number of controls in the sidebar while the search is empty.
+const rowPx = 24.5; // The height of a field or a value in side.css.
+const framePx = 96; // The space for the text box, the last button and the padding.
+const previewMax = 5; // The number of rows of values in a field that opens automatically.
 const laidOver = signal(false);
 const listsAll = signal(false);
 
@@ -56,6 +58,14 @@ function FieldList(): JSX.Element {
   const tabToBoxOnly = () => setTabStop(self.current!, self.current!.firstChild); // Arrow keys reach the other items.
   useLayoutEffect(tabToBoxOnly);
   const all = inOrder(fields.value.filter(isWorthListing));
+  // If all matching lines come from one version, that version is evidence and stays listed.
+  const isTelling = (f: Field) => (isVersion(f.name) && !asksForAll(of.search)) || !(hasOneValue(f) || repeatsServices(f, all));
+  const [rows, setRows] = useState(0);
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(([box]) => setRows(Math.floor((box!.target.clientHeight - framePx) / rowPx)));
+    observer.observe(self.current!);
+    return () => observer.disconnect();
+  }, []);
   const [part, setPart] = useState("");
   return (
     <aside
@@ -66,18 +76,27 @@ function FieldList(): JSX.Element {
       onFocusIn={tabToBoxOnly}
     >
       <TextInput type="search" tabindex={0} aria-label={t("Find a field or value")} placeholder={t("Find a field or value")} value={part} set={setPart} />
-      {part.trim() ? <Found part={part.trim()} known={all} /> : <Groups all={all.filter((f) => isInUse(f) || !(hasOneValue(f) || repeatsServices(f, all)))} />}
+      {part.trim() ? <Found part={part.trim()} known={all} /> : <Groups all={all.filter((f) => isInUse(f) || isTelling(f))} rows={rows} />}
     </aside>
   );
 }
 
-function Groups({ all }: { all: readonly Field[] }): JSX.Element {
+// Lists as many fields as fit in `rows`. If there is space left, the common fields also show their values.
+function Groups({ all, rows }: { all: readonly Field[]; rows: number }): JSX.Element {
   const valuesOf = (name: string) => all.find((f) => f.name === name)?.values.length ?? 0;
   const levels = Math.min(shownMax, valuesOf("level"));
-  const servicesMax = Math.min(shownMax, 12 - levels); // This leaves space for at least two other fields.
+  const servicesMax = Math.min(shownMax, 12 - levels); // This leaves space for other fields.
   const values = levels + Math.min(servicesMax, valuesOf(serviceField));
   const isShort = !listsAll.value && !narrow.value && asksForAll(results.value.search);
-  const room = controlsMax - values - 2; // Reserve two controls for the text box and the button.
+  const room = rows - values;
+  let spare = narrow.value ? 0 : room - all.length - 1;
+  const previewed = all.filter((f) => {
+    const needed = Math.min(previewMax, f.values.length) + (f.exact ? 0.25 : 1.25); // This includes the padding and the button.
+    if (alwaysOpen.includes(f.name) || placeOf(f) < 0 || f.values.length < 2 || needed > spare) return false;
+    spare -= needed;
+    return true;
+  });
+  const longest = previewed.find((f) => f.values.length > previewMax); // This field gets the remaining rows.
   const shown = all.filter((f, i) => !isShort || i < room || alwaysOpen.includes(f.name) || isInUse(f));
   const n = number(sampledLines.value);
   const listAll = (e: Event) => {
@@ -86,7 +105,11 @@ function Groups({ all }: { all: readonly Field[] }): JSX.Element {
   };
   return (
     <>
-      {shown.map((f) => <Group key={f.name} field={f} most={f.name === serviceField ? servicesMax : shownMax} />)}
+      {shown.map((f) => {
+        const preview = previewed.includes(f);
+        const previewRows = previewMax + (f === longest ? Math.floor(spare) : 0);
+        return <Group key={f.name} field={f} preview={preview} most={f.name === serviceField ? servicesMax : preview ? previewRows : shownMax} />;
+      })}
       {shown.length < all.length ? (
         <Button class="count" onClick={listAll}>{t("All {n} fields", { n: number(all.length) })}</Button>
       ) : (
@@ -106,14 +129,19 @@ function isWorthListing({ values, exact }: Field): boolean {
   return values.some((v) => v.value !== "") || (values.length === 0 && !exact);
 }
 
-const first = [...alwaysOpen, "namespace", "pod", "host", "topic", "version", "node", "container"];
+const first = [...alwaysOpen, "namespace", "pod", "status", "path", "route", "host", "topic", "version", "method", "node", "container"];
+
+// Returns a field's index in `first`, or -1. It also recognizes names such as k8s.pod.name and http.response.status_code.
+function placeOf({ name }: Field): number {
+  return first.indexOf(name.replace(/^(?:(?:k8s|kubernetes|http|url|req|res|request|response)[._])*([a-z]+)(?:[._]?code)?$|^(?:k8s|kubernetes)[._]([a-z]+)[._]name$/i, "$1$2"));
+}
 
 // Sorts the common fields first, followed by fields with few values, which are the most useful for filtering. The
 // order is based on the sample, so that a field does not move when its exact counts arrive.
 function inOrder(all: readonly Field[]): Field[] {
   const few = new Set(sampledFields.value.filter(hasFewValues).map((f) => f.name));
   const place = (f: Field) => {
-    const known = first.indexOf(f.name.replace(/^(?:k8s|kubernetes)[._]([a-z]+)([._]name)?$/, "$1"));
+    const known = placeOf(f);
     return known >= 0 ? known : first.length + (few.has(f.name) ? 0 : 1);
   };
   return [...all].sort((a, b) => place(a) - place(b));

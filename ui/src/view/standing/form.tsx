@@ -49,7 +49,7 @@ export function StandingForm({ draft }: { draft: Draft }): JSX.Element {
       {kind === "alert" ? <Threshold {...fields} /> : <Destination {...fields} />}
       {kind === "alert" && typed.than !== "new" && <Preview document={document} shown={shown} />}
       <div class="decide">
-        <Refusal written={written} of={kind} />
+        <Refusal written={written} of={kind} ahead />
         {written?.kind === "conflict" && (
           <Conflict mine={document} theirs={written.other} overwrite={(theirs) => void save(theirs.version)} keep={editStanding} />
         )}

@@ -6,32 +6,45 @@ import type { SaveResult } from "../../node/documents.ts";
 import { said } from "../../node/said.ts";
 import type { DocumentKind } from "../../node/standing.ts";
 import { asksToken, typedToken } from "../../state/changes.ts";
+import { useGuest } from "../../state/loaded.ts";
+import { adminToken, signedIn } from "../../state/login.ts";
 import { t } from "../../words/words.ts";
 import { withCode } from "../controls.tsx";
 
-export function Refusal({ written, of }: { written?: SaveResult<DocumentKind>; of?: DocumentKind }): JSX.Element {
+interface RefusalProps {
+  written?: SaveResult<DocumentKind>;
+  of?: DocumentKind;
+  ahead?: boolean; // If true, a signed-in user is prompted before saving if the token is not in memory.
+}
+
+export function Refusal({ written, of, ahead }: RefusalProps): JSX.Element {
+  const guest = useGuest();
+  const refused = written?.kind === "token" && asksToken.value ? written : undefined;
+  // Users of single sign-on never enter a token, because their proxy adds one to every request.
+  const willNeedToken = ahead && guest?.name === signedIn.value && !adminToken.value;
   return (
     <div class="refusal" role="alert">
       {written?.kind === "refused" && (
         <p class="error">{written.why ? withCode(said(written.why)) : t("Cannot connect to the node. Check that it is running.")}</p>
       )}
-      {written?.kind === "token" && asksToken.value && <AdminToken again={written.shown} forAlert={of === "alert"} />}
+      {(refused || willNeedToken) && <AdminToken refused={refused} forAlert={of === "alert"} />}
     </div>
   );
 }
 
-function AdminToken({ again, forAlert }: { again: boolean; forAlert: boolean }): JSX.Element {
+function AdminToken({ refused, forAlert }: { refused?: { shown: boolean }; forAlert: boolean }): JSX.Element {
   const field = useRef<HTMLInputElement>(null);
   useLayoutEffect(() => {
+    if (!refused) return;
     field.current!.value = "";
     field.current!.focus();
-  }, [again]);
+  }, [refused]);
   return (
     <p>
       <label for="admin">
-        {again
+        {refused?.shown
           ? t("This token cannot make this change. Enter an admin token:")
-          : t("Enter an admin token. It is kept only until you close this page.")}
+          : t("Saving requires an admin token. It is kept only until you close or reload this page.")}
         {forAlert && ` ${t("(A token with the “alert” permission also works.)")}`}
       </label>
       <input

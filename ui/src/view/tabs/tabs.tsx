@@ -15,12 +15,14 @@ import "./tabs.css";
 
 export const tabNames: Record<Tab, string> = {
   lines: text("Lines"),
+  services: text("Services"),
   patterns: text("Patterns"),
   numbers: text("Numbers"),
   differences: text("What is different?"),
 };
 
 const contents = {
+  services: later(async () => (await import("../services/tab.tsx")).ServicesTab),
   patterns: later(async () => (await import("../patterns/tab.tsx")).PatternsTab),
   numbers: later(async () => (await import("../numbers/tab.tsx")).NumbersTab),
   differences: later(async () => (await import("../differences/tab.tsx")).DifferencesTab),

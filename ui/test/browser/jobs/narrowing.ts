@@ -15,10 +15,7 @@ async function chooseCountry(p: Person): Promise<void> {
 export const filterByField: Job = {
   name: "filter by a field's value",
   picture: "field",
-  async mouse(p) {
-    await p.click(p.button(new RegExp(p.like("All {n} fields"))));
-    await chooseCountry(p);
-  },
+  mouse: chooseCountry,
   keyboard: (p) => p.type("user.country=CN"),
   async phone(p) {
     await p.click(p.button("Fields"));

@@ -1,6 +1,6 @@
 // Takes screenshots for the manual. The files are small and reveal nothing about the machine that produced them.
 
-import { mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { deflateSync, inflateSync } from "node:zlib";
 import type { Page } from "playwright-core";
@@ -30,10 +30,10 @@ export async function invent(page: Page): Promise<void> {
   });
 }
 
+// Replaces a screenshot if the manual has one with this name.
 export async function take(page: Page, name: string): Promise<void> {
-  if (!dir) return;
+  if (!dir || !existsSync(join(dir, `${name}.png`))) return;
   const shot = await page.screenshot({ caret: "hide", scale: "css" });
-  mkdirSync(dir, { recursive: true });
   writeFileSync(join(dir, `${name}.png`), withPalette(shot));
 }
 
