@@ -12,10 +12,10 @@ target_link_libraries(put_in_parts PRIVATE oklog_bucket)
 # The release tree runs all of them. The debug tree (scripts/test --all) leaves out those about time
 # or load, and those that only look at scripts, documents, flags and output: sanitizers find nothing
 # there and take three times as long.
-set(of_release access_tour affected agents alerts bucket_files bucket bucket_ceph bucket_minio c_reader calc case cat changes chart cli clients closing column_switch coming_from commands company config_file counts dashboards drop_command elastic elastic_output erase erase_cluster etcd fields fire_netns fleet_crowd fluent gossip_netns grafana grep journald kafka
+set(of_release access_tour affected agents alerts bucket_files bucket bucket_ceph bucket_minio c_reader calc case cat changes chart cli clients closing column_switch coming_from commands company config_file counts dashboards drop_command dropping_tour elastic elastic_output erase erase_cluster etcd fields fire_netns fleet_crowd fluent gossip_netns grafana grep journald kafka
   archive bench_real changes_accuracy choosing one_tool dependencies image
   kafka_faults kafka_kill keep kill_loop kubernetes_real lines list logql loki loki_labels lost_node make_token manifests mcp monitoring names numbered otlp outputs outputs_page outputs_web own_log package
-  patterns pod_role proxy push_topics rabbitmq rabbitmq_kill readme released retries rotation_loop search shell_manual signon_proxy sites sources syslog tiers tokens transfer transfer_kill where)
+  patterns pod_role production proxy push_topics rabbitmq rabbitmq_kill readme released retries rotation_loop search shell_manual signon_proxy sites sources syslog tiers tokens transfer transfer_kill where)
 # A test is in the quick tier unless it is listed here (see cmake/tiers.cmake). The full tier covers packaging and
 # long faults. The long tier looks for rare faults, or needs servers that take long to install.
 set(full archive bench_real image manifests package
@@ -49,6 +49,7 @@ set(cost_transfer 30)
 set(cost_package 60)
 set(cost_released 90)
 set(cost_backup_damage 45)
+set(cost_production 75)
 set(cost_readme 95)
 set(cost_changes 60)
 set(cost_config_file 35)

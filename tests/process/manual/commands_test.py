@@ -205,6 +205,16 @@ class Shown(oklog.Case):
 
 
 class WithANode(Shown):
+    def test_the_session_in_the_readme_has_the_output_that_oklog_prints(self) -> None:
+        steps = read_tour((TOP / "README.md").read_text(encoding="utf-8"), "session")
+        lines = [*steps[0][1], "status=200 path=/api/orders", *["status=502 path=/api/cart/quote"] * 110,
+                 *["status=504 path=/api/orders"] * 8, *['service=checkout version=2.14.0 msg="request timed out"'] * 55]
+        self.write("shop.log", "".join(line + "\n" for line in lines))
+        self.prints(f"cat shop.log | oklog forward tcp://{self.n.durable}")
+        for command, expected in steps:
+            on_terminal = self.prints(f"env NO_COLOR=1 script -qec {shlex.quote(command)} /dev/null </dev/null")
+            self.assertEqual(on_terminal.splitlines(), expected)
+
     def test_the_first_steps_in_the_readme_work(self) -> None:
         touch, start = self.block("README.md", "first steps")
         append, search = self.block("README.md", "first search")
