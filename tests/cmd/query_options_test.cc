@@ -87,6 +87,7 @@ TEST_CASE("query: words in the wrong place are told where they belong", "[cmd]")
   CHECK(says({log.name, "tea"}, "before the files: oklog query tea query-options-test.log"));
   CHECK(says({"-files", log.name, "tea"},
              "before the files: oklog query tea query-options-test.log"));
+  CHECK(says({"-files", log.name, "green tea"}, "oklog query 'green tea' query-options-test.log"));
   CHECK(says({"tea", "missing.log"}, "there is no such file"));
   CHECK(says({"GET", "tea", "/api"}, "oklog query \"GET\" -and \"/api\""));
   CHECK(says({"-q", "tea", "milk"}, "because you used -q"));

@@ -412,7 +412,7 @@ std::string about_stray_words(const flags& f, const query_options& o) {
     // Among files one may be missing: the others are searched.
     if (!o.pattern.patterns.empty() || looks_like_path(*stray)) return "";
     return in_quotes(*stray) + " is not a file. Put the search word before the files: " + verb +
-           " " + excerpt(*stray) + " " + excerpt(o.files.front());
+           " " + shell_word(excerpt(*stray)) + " " + shell_word(excerpt(o.files.front()));
   }
   const std::string begin = "unexpected argument " + in_quotes(*stray) + ": ";
   if (f.typed("q"))
@@ -420,8 +420,8 @@ std::string about_stray_words(const flags& f, const query_options& o) {
   const std::string& word = o.pattern.patterns.front();
   if (names_file(word)) {
     return begin + "it is not a file, but " + in_quotes(word) +
-           " is. Put the search word before the files: " + verb + " " + excerpt(*stray) + " " +
-           excerpt(word);
+           " is. Put the search word before the files: " + verb + " " +
+           shell_word(excerpt(*stray)) + " " + shell_word(excerpt(word));
   }
   std::vector<std::string> all = o.words;
   all.insert(all.end(), bare.begin(), bare.end());
