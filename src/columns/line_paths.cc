@@ -44,7 +44,7 @@ result<> line_paths::load() {
   TRY_LET(const std::string_view other_steps, block_.stream(other_steps_stream));
   if (!walk(first_steps, other_steps))
     return damaged("the line structure does not match the template pieces");
-  if (!uses_all_values()) return damaged("the lines do not match the sizes of the columns");
+  if (!uses_all_values()) return damaged("a column has the wrong number of values for the lines");
   loaded_ = true;
   return {};
 }

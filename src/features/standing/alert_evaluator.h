@@ -50,7 +50,7 @@ class alert_evaluator final : public alert_source {
   // Ensures that new alerts get different start times from the alerts of the replaced rule.
   // Notification IDs depend on the start time, so receivers would otherwise see duplicates.
   void avoid_ids_of(const alert_state& replaced);
-  // Ignores the time before `end`, which is when a restored cluster was resumed. Silence rules and
+  // Skips the lines from before a restored cluster was resumed at the time `end`. Silence rules and
   // "calc" rules wait for the first window that lies entirely after `end`.
   void skip_gap(std::int64_t end);
   // Returns the time from which to read stored matches to catch up after a restart or failover.

@@ -49,7 +49,7 @@ class bucket_judge {
   void lose_last_copy(const std::function<bool(const ulid&)>& on_no_disk);
   bool has_lost() const { return has_lost_; }
   std::uint64_t template_blocks() const { return template_blocks_; }
-  // Returns the key of a lost, listed object that held the last copy of a record, or "" if none.
+  // Returns the key of a missing object that held the last copy of a record, or "" if none did.
   std::string vanished_object(const std::function<bool(const ulid&)>& on_no_disk);
   // Returns true if the bucket still contains an object with a flipped bit.
   bool has_damage() const;

@@ -58,7 +58,7 @@ result<selection> selection::read(const arguments& given, wall_time now) {
   }
   s.from_text_ = given.has("from") ? given.text("from") : "1h";
   TRY_LET(s.from_, parse_from(s.from_text_, now));
-  // The node's clock may be ahead of this clock, so the node decides if `from` is in the future.
+  // The local clock may be slow, so only the node checks whether `from` is in the future.
   if (s.to_text_ == "now") s.to_ = std::max(s.to_, s.from_);
   if (s.to_ < s.from_) return fail(errc::invalid, "'from' is later than 'to': " + s.range_text());
   return s;
