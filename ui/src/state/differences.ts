@@ -39,6 +39,7 @@ const valuesMax = 1000; // Any value beyond this many occurs in less than 0.1% o
 const requestFieldsMax = 8;
 const requestId = /(^|[._-])(trace|req|request|correlation)[._-]?id$/i;
 const rowsOfField = 3;
+const rare = { lines: 5, share: 0.05 }; // A value below both limits, such as the ID of one request, is not reported.
 const leastGap = 0.02;
 const leastDeviations = 3.5; // In standard deviations. Among hundreds of values, smaller ones occur by chance.
 
@@ -56,6 +57,7 @@ export function differencesOf(name: string, own: Tally, other: Tally, includesOw
     const [share, otherShare, both] = [k / own.total, otherK / others, (k + otherK) / (own.total + others)];
     const oneLine = 1 / own.total + 1 / others;
     const chance = oneLine + leastDeviations * Math.sqrt(both * (1 - both) * oneLine);
+    if (Math.max(k, otherK) < rare.lines && Math.max(share, otherShare) < rare.share) return [];
     return Math.abs(share - otherShare) > Math.max(leastGap, chance) ? [{ name, value, share, otherShare }] : [];
   });
   return rows.sort(byWeight).slice(0, rowsOfField);

@@ -4,11 +4,12 @@ import { signal } from "@preact/signals";
 import { until } from "../base/wait.ts";
 import { askCounted, type Counted } from "../node/counted.ts";
 import { readReport, type Fact, type Report } from "../node/findings.ts";
+import { serviceField } from "../node/record.ts";
 import { ask, disksOnly } from "../search/ask.ts";
 import { withCondition } from "../search/condition.ts";
 import { fixed } from "../search/range.ts";
 import type { Search } from "../search/search.ts";
-import { textOf } from "../search/terms.ts";
+import { textOf, type Term } from "../search/terms.ts";
 import { keepExamining, reported, shownReport } from "./examined.ts";
 import { go } from "./page.ts";
 import { alreadyParsed } from "./parsing.ts";
@@ -48,7 +49,8 @@ function startOf({ show, justBefore = [] }: Fact): string {
 export function linesOf(fact: Fact, { search }: Results): Search {
   const { show } = fact;
   const own = alreadyParsed(search); // The node's normalized text puts "a OR b" in parentheses.
-  const typed = `${own ? textOf(own.terms) : `(${search.typed})`} ${show.search}`.trim();
+  const isNew = ({ text }: Term) => !` ${show.search} `.includes(` ${text} `) || !text.startsWith(`${serviceField}=`);
+  const typed = `${own ? textOf(own.terms.filter(isNew)) : `(${search.typed})`} ${show.search}`.trim();
   const conditions = show.extract ? withCondition(search.conditions, { kind: "extract", text: show.extract }) : search.conditions;
   const view = { ...search.view, tab: "lines" as const };
   return { ...search, typed, conditions, window: "absolute", from: startOf(fact), to: show.to, live: false, line: "", view };

@@ -256,3 +256,12 @@ for (const report of [five, quiet]) {
     await w.close();
   });
 }
+
+test("changes: the Services tab shows two findings about a service, and the others on request", async () => {
+  const w = await openWith(five);
+  mock.histogram = (_p, res) => json(res, { from_ms: Date.parse(from), width_ms: 3_600_000, total: 1, counts: [1], by: { values: { "web,error": [1] }, none: [0] } });
+  await w.page.getByRole("button", { name: "Services" }).click();
+  await w.page.locator("#services").getByRole("button", { name: "and 3 more" }).click();
+  await w.text("#services tbody tr:last-child", /^web11(a new error.*?){5}/);
+  await w.close();
+});

@@ -69,7 +69,7 @@ test("incident: the three detected changes are visible immediately, and clicking
   await lists(w, /_pattern/, incident.exceptions);
   for (const line of await w.lines()) assert.match(line, /Booking failed/);
   await w.page.locator(".row .time").last().click();
-  await w.text("#line", /SeatMapException/);
+  await w.text("#line .cause", /^caused by SocketTimeoutException/);
   await w.text(".version-marks", /^booking 3\.8\.0$/);
   await w.text("#side", /version3\.8\.0/);
   await take(w.page, "finding");
@@ -199,8 +199,19 @@ test("incident: the Services tab lists the failing services first, and leads to 
   await gateway.locator("svg").click();
   await w.text("#list", /served/);
   assert.equal(await w.page.locator("#q").inputValue(), "service_name=gateway");
-  await w.page.goBack();
+  await w.page.goto(`${nodes[0]!.page}?typed=service_name%3Dbooking&tab=services`);
   await w.page.locator("#services").getByRole("button", { name: "SeatMapException" }).click();
   await lists(w, /_pattern/, incident.exceptions);
+  assert.match(await w.page.locator("#q").inputValue(), /^service_name=booking _pattern=\S+$/);
+  await w.close();
+});
+
+test("incident: a live view that starts from a finding's time range counts the new lines", options, async () => {
+  const w = await open(`?q=encore&from=${new Date(incident.deployed).toISOString()}&to=${new Date(incident.now).toISOString()}`);
+  await w.fullBar();
+  await w.page.locator("#live").click();
+  await w.text("#state", /^live$/);
+  await nodes[0]!.forward("shows level=warn msg=encore\n");
+  await w.text(".legend", /warn 1/);
   await w.close();
 });

@@ -13,6 +13,7 @@ test("differences: the selected lines are compared only with the other lines, an
 });
 
 test("differences: no difference is reported for random variation, for nearly equal percentages, or if there are no other lines", () => {
+  assert.deepEqual(differencesOf("id", tally(100, { a: 3 }), tally(1e5, {}), false), []);
   assert.deepEqual(differencesOf("zone", tally(4, { a: 3, b: 1 }), tally(1000, { a: 400, b: 1 }), false), []);
   assert.deepEqual(differencesOf("zone", tally(1e6, { a: 510_000 }), tally(1e6, { a: 500_000 }), false), []);
   assert.deepEqual(differencesOf("zone", tally(100, { a: 75 }), tally(100, { a: 75 }), true), []);

@@ -18,7 +18,7 @@ import "./bar.css";
 const unfolded = signal(false); // On a phone, true if the time range and its buttons are expanded.
 
 function submit(live: boolean): void {
-  const s = { ...draft.value, live, line: "" };
+  const s = { ...draft.value, live, line: "", ...(live && { to: "" }) }; // A live view always reaches the present.
   if (!live && s.window === "absolute" && s.from.trim() === "") {
     showNotice({ about: "form", level: "error", text: t("Enter a start time in “From”.") });
     unfolded.value = true;

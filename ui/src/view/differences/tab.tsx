@@ -14,9 +14,12 @@ import { isZoomed, zoomedOut } from "../../state/zoom.ts";
 import { LineText } from "../../text/line_view.tsx";
 import { joined, lineCount, t } from "../../words/words.ts";
 import { Choices } from "../choices.tsx";
+import { adoptStyles } from "../styles.ts";
 import { OnlyOrWithout, useButtonGrid } from "../tabs/button_grid.tsx";
 import { Failure } from "../tabs/shortcoming.tsx";
-import "./differences.css";
+import styles from "./differences.css?inline";
+
+adoptStyles(styles);
 
 function offered(s: Search, range: Range): Baseline[] {
   const around = zoomedOut.value && rangeAt({ ...s, ...zoomedOut.value }, Date.now());

@@ -14,7 +14,7 @@ import { stackOf } from "../../text/stack.ts";
 import { reach, withoutCr } from "../../text/visible.ts";
 import { counted, joined, number, t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
-import { useMarks } from "../list/cells.tsx";
+import { stackChars, useMarks } from "../list/cells.tsx";
 import { CopyButton } from "./copy.tsx";
 import { Fields } from "./fields.tsx";
 import { Frames } from "./frames.tsx";
@@ -27,6 +27,7 @@ export function Opened({ line }: { line: Line }): JSX.Element {
   const text = withoutCr(line.line);
   const fields = useMemo(() => fieldsOf(text), [text]);
   const inField = useMemo(() => stackOf("", fields)?.text ?? "", [fields]);
+  const cause = useMemo(() => stackOf(text.slice(0, stackChars), fields)?.thrown[1], [text]); // It may be far down in the trace.
   const stackMarks = useMarks(inField);
   return (
     <div class="panel">
@@ -35,6 +36,7 @@ export function Opened({ line }: { line: Line }): JSX.Element {
         <CopyButton text={() => line.line}>{t("Copy line")}</CopyButton>
         <CopyButton text={() => linkTo(line)}>{t("Copy link")}</CopyButton>
       </div>
+      {cause && <p class="cause">{t("caused by")} <LineText text={cause} /></p>}
       {inField && <Whole text={inField} marks={stackMarks} />}
       <Whole text={text} marks={marks} />
       <Fields line={line} fields={fields} stack={inField} />

@@ -26,7 +26,7 @@ import { fitting, leading, podLabels } from "./widths.ts";
 const textChars = 2048; // The maximum number of characters of a line that a row shows.
 const cellChars = 200;
 const arrangedChars = 16 * 1024; // Longer lines are shown raw, because parsing them would slow down scrolling.
-const stackChars = 128 * 1024; // This higher limit applies to indented multi-line text, such as stack traces.
+export const stackChars = 128 * 1024; // This higher limit applies to indented multi-line text, such as stack traces.
 const idChars = { least: 16, kept: 6 }; // IDs with at least `least` characters may be cut to `kept` characters.
 
 interface CellsProps {

@@ -10,6 +10,7 @@ import { Button } from "../controls.tsx";
 import { Opened } from "../line/opened.tsx";
 import { move, toggleAround } from "./input.ts";
 import type { Rows } from "./rows.ts";
+import { useChange } from "./scrolling.ts";
 
 export function LinePanel({ line, rows, reading }: { line: Line; rows: Rows; reading: Reading }): JSX.Element {
   const self = useRef<HTMLElement>(null);
@@ -20,6 +21,8 @@ export function LinePanel({ line, rows, reading }: { line: Line; rows: Rows; rea
   };
   useLayoutEffect(keepFocus, [line]);
   useLayoutEffect(() => () => queueMicrotask(keepFocus), []);
+  const close = () => (reading.opened.value = undefined);
+  useChange(() => narrow.value && close(), [rows.results.search.columns]); // The panel would hide the new column.
   const icon = (sign: string, name: string, act: () => unknown) => <Button class="icon" aria-label={name} title={name} onClick={act}>{sign}</Button>;
   return (
     <section id="line" ref={self} tabindex={-1} aria-label={t("Line details")} data-key={line.key}>
@@ -29,7 +32,7 @@ export function LinePanel({ line, rows, reading }: { line: Line; rows: Rows; rea
         </Button>
         {icon("↑", t("Previous line"), () => move("ArrowUp", rows, reading))}
         {icon("↓", t("Next line"), () => move("ArrowDown", rows, reading))}
-        {icon("×", t("Close the details"), () => (reading.opened.value = undefined))}
+        {icon("×", t("Close the details"), close)}
       </div>
       <Opened key={line.key} line={line} />
     </section>

@@ -42,11 +42,12 @@ export function useFollowing(rows: Rows, reading: Reading): () => void {
   useLayoutEffect(() => {
     if (newest && results.following.value) virtual.scrollToOffset(0);
   }, [version]);
-  const lastTop = useRef(0);
+  const last = useRef({ scrollTop: 0, clientHeight: 0 });
   return () => {
-    const { scrollTop } = box.current!;
-    const away = newest ? scrollTop > lastTop.current : scrollTop < lastTop.current;
-    lastTop.current = scrollTop;
+    const { scrollTop, clientHeight } = box.current!;
+    // The browser also scrolls up when the list grows, for example because there are no findings.
+    const away = newest ? scrollTop > last.current.scrollTop : scrollTop < last.current.scrollTop && clientHeight <= last.current.clientHeight;
+    last.current = { scrollTop, clientHeight };
     // The event from an automatic scroll may arrive after the user has paused, and must not resume following.
     const stays = results.paused || rows.sort || rows.selected || reading.opened.value || reading.around.value.size > 0;
     if (isAtNewest(rows)) {
@@ -118,7 +119,7 @@ export function useJump({ results, version, lines, sort, top, virtual }: Rows): 
 }
 
 // Runs an effect whenever `deps` change, but not on the first render.
-function useChange(act: () => unknown, deps: unknown[]): void {
+export function useChange(act: () => unknown, deps: unknown[]): void {
   const mounted = useRef(false);
   useLayoutEffect(() => {
     if (mounted.current) act();

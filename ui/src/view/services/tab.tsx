@@ -1,7 +1,7 @@
 // The Services tab has a row for each service, with its volume over time, its errors and the findings about it.
 
 import type { JSX } from "preact";
-import { useMemo } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { sum, type Levels } from "../../node/histogram.ts";
 import { serviceField } from "../../node/record.ts";
 import { withoutChoice } from "../../search/chosen.ts";
@@ -12,7 +12,7 @@ import { latestReport, openLines } from "../../state/findings.ts";
 import { draft, editDraft, results, revise } from "../../state/page.ts";
 import { buckets, countServices, rankServices, type Service } from "../../state/services.ts";
 import { LineText } from "../../text/line_view.tsx";
-import { counted, joined, lineCount, number, t } from "../../words/words.ts";
+import { andMore, counted, joined, lineCount, number, t } from "../../words/words.ts";
 import { levelColour, levelName, levels } from "../bars/levels.ts";
 import { stacked } from "../bars/stack.ts";
 import { figuresOf, headlineOf, severityOf, timeOf } from "../changes/texts.ts";
@@ -24,6 +24,7 @@ import styles from "./services.css?inline";
 
 adoptStyles(styles);
 
+const findingsMax = 2; // A row shows more findings only on request, so that it does not displace other services.
 const chartPx = 24;
 const leastPx = 2; // The minimum height for a level that has any lines.
 
@@ -73,19 +74,21 @@ function showLines(service: string): void {
 }
 
 function ServiceRow({ name, levels: of, lines, errors, findings }: Service): JSX.Element {
+  const [most, setMost] = useState(findingsMax);
   const byLevel = joined(...levels.map((level) => of[level] && `${levelName(level)} ${number(sum(of[level]))}`));
   return (
-    <tr onClick={(e) => (e.target as Element).closest(".found button") ?? showLines(name)}>
+    <tr onClick={(e) => (e.target as Element).closest("button:not(th *)") ?? showLines(name)}>
       <th scope="row"><Button title={name}>{name ? <LineText text={name} /> : <i>{t("no service")}</i>}</Button></th>
       <td class="volume" title={byLevel}><Volume of={of} /></td>
       <td class="amount">{number(lines)}</td>
       <td class={errors > 0 ? "amount failing" : "amount"}>{number(errors)}</td>
       <td class="found">
-        {findings.map((f) => (
+        {findings.slice(0, most).map((f) => (
           <Button style={{ "--level": levelColour(severityOf(f)) }} title={joined(figuresOf(f), f.summary)} onClick={() => openLines(f, shownReport.value!)}>
             <LineText text={headlineOf(f)} /> <i><LineText text={joined(timeOf(f), f.summary)} /></i>
           </Button>
         ))}
+        {findings.length > most && <Button onClick={() => setMost(Infinity)}><i>{andMore(findings.length - most)}</i></Button>}
       </td>
     </tr>
   );

@@ -90,13 +90,14 @@ function Groups({ all, rows }: { all: readonly Field[]; rows: number }): JSX.Ele
   const isShort = !listsAll.value && !narrow.value && asksForAll(results.value.search);
   const room = rows - values;
   let spare = narrow.value ? 0 : room - all.length - 1;
-  const previewed = all.filter((f) => {
-    const needed = Math.min(previewMax, f.values.length) + (f.exact ? 0.25 : 1.25); // This includes the padding and the button.
-    if (alwaysOpen.includes(f.name) || placeOf(f) < 0 || f.values.length < 2 || needed > spare) return false;
-    spare -= needed;
-    return true;
-  });
-  const longest = previewed.find((f) => f.values.length > previewMax); // This field gets the remaining rows.
+  const previews = new Map<Field, number>(); // The number of rows for each field's values.
+  for (const f of all.filter((one) => placeOf(one) >= alwaysOpen.length && one.values.length > 1)) {
+    const frame = f.exact ? 0.25 : 1.25; // The padding, and the button that counts all lines.
+    const fitting = Math.min(previewMax, f.values.length, Math.floor(spare - frame));
+    if (fitting < Math.min(3, f.values.length)) continue;
+    previews.set(f, fitting);
+    spare -= fitting + frame;
+  }
   const shown = all.filter((f, i) => !isShort || i < room || alwaysOpen.includes(f.name) || isInUse(f));
   const n = number(sampledLines.value);
   const listAll = (e: Event) => {
@@ -105,11 +106,7 @@ function Groups({ all, rows }: { all: readonly Field[]; rows: number }): JSX.Ele
   };
   return (
     <>
-      {shown.map((f) => {
-        const preview = previewed.includes(f);
-        const previewRows = previewMax + (f === longest ? Math.floor(spare) : 0);
-        return <Group key={f.name} field={f} preview={preview} most={f.name === serviceField ? servicesMax : preview ? previewRows : shownMax} />;
-      })}
+      {shown.map((f) => <Group key={f.name} field={f} preview={previews.has(f)} most={f.name === serviceField ? servicesMax : previews.get(f)} />)}
       {shown.length < all.length ? (
         <Button class="count" onClick={listAll}>{t("All {n} fields", { n: number(all.length) })}</Button>
       ) : (

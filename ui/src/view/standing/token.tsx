@@ -41,7 +41,7 @@ function AdminToken({ refused, forAlert }: { refused?: { shown: boolean }; forAl
   }, [refused]);
   return (
     <p>
-      <label for="admin">
+      <label for="admin" class={refused?.shown ? "error" : ""}>
         {refused?.shown
           ? t("This token cannot make this change. Enter an admin token:")
           : t("Saving requires an admin token. It is kept only until you close or reload this page.")}
