@@ -64,9 +64,10 @@ function focusableIfScrolling(box: HTMLElement | null): void {
 }
 
 function Whole({ text, marks }: { text: string; marks: readonly number[] }): JSX.Element {
-  // Show the text from the beginning, unless the first match is too far into it.
+  // Show the text from the beginning, unless the first match is too far into it. The matches may arrive late.
   const first = marks[0] ?? 0;
-  const [begin, setBegin] = useState(first < reach(text, 0, shownChars) ? 0 : cut(text, first - 200));
+  const [fromStart, showFromStart] = useState(false);
+  const begin = fromStart || first < reach(text, 0, shownChars) ? 0 : cut(text, first - 200);
   const [length, setLength] = useState(firstChars);
   useEffect(() => setLength(shownChars), []);
   const end = cut(text, reach(text, begin, length));
@@ -82,7 +83,7 @@ function Whole({ text, marks }: { text: string; marks: readonly number[] }): JSX
               ? t("showing {from} to {to}", { from: number(begin + 1), to: number(end) })
               : t("showing the first {n}", { n: number(end) })}
           </span>
-          {begin > 0 && <Button onClick={() => setBegin(0)}>{t("Show from the start")}</Button>}
+          {begin > 0 && <Button onClick={() => showFromStart(true)}>{t("Show from the start")}</Button>}
           {end < text.length && <Button onClick={() => setLength(length + shownChars)}>{t("Show more")}</Button>}
         </div>
       )}
