@@ -18,8 +18,6 @@ export interface Field {
   soFar?: boolean; // True if the count has not finished. Undefined if the numbers come from a sample.
 }
 
-export const isVersion = (field: string): boolean => /^((app|service)[._])?version$/.test(field);
-
 export interface Sample {
   fields: readonly Field[];
   lines: number; // The number of lines in the sample.

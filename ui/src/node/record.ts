@@ -16,6 +16,7 @@ export interface LogRecord {
 }
 
 export const serviceField = "service_name";
+export const isVersion = (field: string): boolean => /^((app|service)[._])?version$/.test(field);
 const noService = "unknown_service";
 
 // The node names each line's level and service, so that rows agree with the bars and with conditions on them.

@@ -4,7 +4,7 @@
 // restates the search, but the customer explains it. Fields are therefore classified by name, as describing either what
 // happened (an outcome) or where and to whom it happened.
 
-import { isVersion } from "../node/fields.ts";
+import { isVersion } from "../node/record.ts";
 import { chipsOf, withChips, type Chip } from "./chips.ts";
 import type { Search } from "./search.ts";
 import type { Term } from "./terms.ts";

@@ -4,8 +4,8 @@
 import { collectInto, readAnswer } from "../node/answer.ts";
 import { calculate } from "../node/calc.ts";
 import { askCounted } from "../node/counted.ts";
-import { isVersion, readSample, readTally } from "../node/fields.ts";
-import { serviceField, type LogRecord } from "../node/record.ts";
+import { readSample, readTally } from "../node/fields.ts";
+import { isVersion, serviceField, type LogRecord } from "../node/record.ts";
 import { ask, disksOnly } from "../search/ask.ts";
 import { fieldIs, where, type Condition } from "../search/condition.ts";
 import { escapeRegex } from "../search/params.ts";

@@ -53,7 +53,9 @@ test("side: the sidebar is a single tab stop with arrow-key navigation, and is a
   await w.page.keyboard.press("ArrowDown");
   await w.page.keyboard.press("Enter");
   await side.getByRole("button", { name: "Only status=200" }).waitFor({ state: "detached" });
+  await w.page.keyboard.press("ArrowDown"); // This is the button that adds a column.
   await w.page.keyboard.press("ArrowDown");
+  await w.text("#side :focus", /^host$/);
   await w.page.keyboard.press("ArrowDown");
   await w.page.keyboard.press("Enter");
   await w.text("#conditions", /^host=web1$/);

@@ -2,8 +2,8 @@
 
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
-import { isVersion } from "../../node/fields.ts";
 import type { Histogram } from "../../node/histogram.ts";
+import { isVersion } from "../../node/record.ts";
 import { moment } from "../../search/clock.ts";
 import { useCounted, type Counter } from "../../state/counted.ts";
 import { fields, summarise, summarised } from "../../state/fields.ts";

@@ -4,8 +4,8 @@
 import { signal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { isVersion, type Field } from "../../node/fields.ts";
-import { serviceField } from "../../node/record.ts";
+import type { Field } from "../../node/fields.ts";
+import { isVersion, serviceField } from "../../node/record.ts";
 import { asksForAll } from "../../search/search.ts";
 import { countFields, fields, hasOneValue, sampledFields, sampledLines, summarise } from "../../state/fields.ts";
 import { useLoaded } from "../../state/loaded.ts";
