@@ -7,10 +7,10 @@ import type { Baseline } from "../search/baselines.ts";
 import { quoted } from "../search/condition.ts";
 import { fixed, type Range } from "../search/range.ts";
 import { questionOf } from "../search/question.ts";
-import { filtersOf, fixes, mayFollow, type Filter } from "../search/restated.ts";
 import { asksForAll, emptySearch, type Search } from "../search/search.ts";
 import type { Counter } from "./counted.ts";
 import { alreadyParsed } from "./parsing.ts";
+import { filtersOf, fixes, mayFollow, type Filter } from "./restated.ts";
 
 export interface Difference {
   name: string;

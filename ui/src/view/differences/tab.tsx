@@ -63,7 +63,7 @@ function summaryOf({ rows, ofRequests, lines, otherLines, hidden, skipped }: Dif
   return joined(
     rows.length + ofRequests.length === 0 && t("Nothing stands out"),
     t("{lines} compared with {others}", { lines: lineCount(lines), others: lineCount(otherLines) }),
-    hidden.length > 0 && t("Implied by the search and hidden: {fields}", { fields: hidden.join(", ") }),
+    hidden.length > 0 && t("Implied by the search and hidden: {fields}", { fields: joined(...hidden) }),
     skipped.length > 0 && t("Not compared: {fields}", { fields: joined(...skipped) }),
   );
 }

@@ -5,9 +5,9 @@
 // happened (an outcome) or where and to whom it happened.
 
 import { isVersion } from "../node/record.ts";
-import { chipsOf, withChips, type Chip } from "./chips.ts";
-import type { Search } from "./search.ts";
-import type { Term } from "./terms.ts";
+import { chipsOf, withChips, type Chip } from "../search/chips.ts";
+import type { Search } from "../search/search.ts";
+import type { Term } from "../search/terms.ts";
 
 // A part of a search that tests one field.
 export interface Filter {
