@@ -7,6 +7,8 @@ import { edgePx, type Rows } from "./rows.ts";
 
 const nearRows = 40;
 const spareRowsMax = 3;
+const layoutShiftPx = 50; // This allows for two rows of controls above the list.
+const inputEvents = ["wheel", "pointerdown", "keydown"];
 const savePlaceMs = 200; // Browsers limit how often the history can be updated.
 
 export function useLoadingNearEnds({ results, lines, sort, newest, top, bottom, box, size, virtual }: Rows): void {
@@ -33,11 +35,17 @@ function isAtNewest({ box, newest, size }: Rows): boolean {
 // Keeps the newest line visible until the user scrolls away. Call the returned function after each scroll event.
 export function useFollowing(rows: Rows, reading: Reading): () => void {
   const { results, version, newest, box, virtual } = rows;
+  const untouched = useRef(true); // The user has done nothing since the search began.
   // The virtualizer scrolls when lines are appended, but not when an on-screen keyboard or a notice resizes the list.
   useLayoutEffect(() => {
     const observer = new ResizeObserver(() => results.following.value && !newest && virtual.scrollToEnd());
     observer.observe(box.current!);
-    return () => observer.disconnect();
+    const touch = () => (untouched.current = false);
+    for (const type of inputEvents) addEventListener(type, touch, true);
+    return () => {
+      observer.disconnect();
+      for (const type of inputEvents) removeEventListener(type, touch, true);
+    };
   }, [results]);
   useLayoutEffect(() => {
     if (newest && results.following.value) virtual.scrollToOffset(0);
@@ -45,12 +53,16 @@ export function useFollowing(rows: Rows, reading: Reading): () => void {
   const last = useRef({ scrollTop: 0, clientHeight: 0 });
   return () => {
     const { scrollTop, clientHeight } = box.current!;
+    const up = last.current.scrollTop - scrollTop;
     // The browser also scrolls up when the list grows, for example because there are no findings.
-    const away = newest ? scrollTop > last.current.scrollTop : scrollTop < last.current.scrollTop && clientHeight <= last.current.clientHeight;
+    const away = newest ? up < 0 : up > 0 && clientHeight <= last.current.clientHeight;
     last.current = { scrollTop, clientHeight };
     // The event from an automatic scroll may arrive after the user has paused, and must not resume following.
     const stays = results.paused || rows.sort || rows.selected || reading.opened.value || reading.around.value.size > 0;
-    if (isAtNewest(rows)) {
+    // While results load, the list can grow and shrink again within a frame. No resize is reported then, and the
+    // virtualizer mistakes the browser's correction for a scroll by the user.
+    if (results.following.value && !newest && !stays && untouched.current && up < layoutShiftPx) virtual.scrollToEnd();
+    else if (isAtNewest(rows)) {
       if (!stays) results.follow(true);
     } else if (away) results.follow(false);
   };
