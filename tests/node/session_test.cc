@@ -291,7 +291,8 @@ TEST_CASE("replicated: a single store accepts lines only if the replication fact
   REQUIRE(p.say("OKLOG/2 ack=replicated\nx\n"));
   CHECK(p.closes());
   CHECK(p.heard().starts_with(
-      "ERR 503 this cluster has only one store, but the replication factor is 2"));
+      "ERR 503 this cluster has only one store, but the replication factor is 2. Add a store, set "
+      "-store.segment-replication-factor to 1, or send the lines with -ack durable"));
   CHECK_FALSE(n.send(bulk, "plain\n"));
   session_peer hasty(n.world, n.client.env(), bulk);
   REQUIRE(hasty.say("OKLOG/2 enc=blocks\n" + announced(7) +

@@ -370,7 +370,8 @@ std::string ingester::lacks_stores() const {
   if (!now.lone || now.wanted <= 1) return {};
   return "this cluster has only one store, but the replication factor is " +
          std::to_string(now.wanted) +
-         ". Use a different ingest port, or set -store.segment-replication-factor to 1";
+         ". Add a store, set -store.segment-replication-factor to 1, or send the lines with -ack "
+         "durable or to a different ingest port";
 }
 
 env::awaitable<result<ingest::claim>> ingester::next(std::optional<std::uint32_t> shard,
