@@ -40,14 +40,24 @@ class listed_hour {
   }
 
   stream_costs unconsumed(const query& q, const histogram_axis& axis) const {
-    auto all = std::make_shared<batch>();
-    for (const plain_record& r : records_) all->add({r.id, r.topic, r.text});
-    all->label(known_);
-    block_ref ref = scan_world::ref_of(*all);
-    ref.memory = all;
     stream_finder finder(q, axis);
-    finder.add(ref);
+    finder.add(queued());
     return finder.take();
+  }
+
+  stream_costs stored_and_queued(const query& q, stream_reading_limits limits = {}) {
+    stream_finder finder(q, {}, limits);
+    const std::vector<segment_ptr> segments = world_.log().live();
+    for (const segment_ptr& segment : segments) finder.add(*segment);
+    finder.add(queued(), segments);
+    return finder.take();
+  }
+
+  // Adds a line that differs from a stored one only in its sequence number.
+  void queue_line_beside(std::size_t stored) {
+    plain_record line = records_.at(stored);
+    line.id = ulid::make(line.id.ms(), line.id.stream(), 5000);
+    records_.push_back(std::move(line));
   }
 
   stream_costs line_by_line(const query& q, const histogram_axis& axis) const {
@@ -62,6 +72,15 @@ class listed_hour {
   }
 
  private:
+  block_ref queued() const {
+    auto all = std::make_shared<batch>();
+    for (const plain_record& r : records_) all->add({r.id, r.topic, r.text});
+    all->label(known_);
+    block_ref ref = scan_world::ref_of(*all);
+    ref.memory = all;
+    return ref;
+  }
+
   plain_records records_;
   stream_labels known_;
   sim::disk disk_;
@@ -101,6 +120,16 @@ TEST_CASE("streams: line counts per stream are exact for any time range and time
     CHECK(hour.unconsumed(q, axis).pack() == expected);
   }
   CHECK(listed_hosts(hour.stored(listed_minutes(45, 60), {})) == "h1 ? h0 ");
+}
+
+TEST_CASE("streams: a line that is stored but still queued is counted once", "[store]") {
+  listed_hour hour;
+  hour.queue_line_beside(700);
+  for (const query& q : {listed_minutes(0, 60), listed_minutes(10, 25)}) {
+    const json expected = hour.line_by_line(q, {}).pack();
+    CHECK(hour.stored_and_queued(q).pack() == expected);
+    CHECK(hour.stored_and_queued(q, {.overlap_ids = 0}).pack() != expected);
+  }
 }
 
 TEST_CASE("K28: a stream with unknown labels is listed regardless of the label filter", "[store]") {

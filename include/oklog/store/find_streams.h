@@ -1,5 +1,5 @@
 // Lists the streams that have lines in a query's time range, with their line and byte counts per
-// time bucket. Unmerged duplicates are counted twice. This code does blocking I/O.
+// time bucket. Duplicates in unmerged segments are counted twice. This code does blocking I/O.
 //
 // A segment within one time bucket is counted from its stream table. For other segments, times come
 // from the record IDs, and all lines of a stream are assumed to have the same length. Once the
@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -16,6 +17,7 @@
 #include "oklog/query/query.h"
 #include "oklog/query/stream_costs.h"
 #include "oklog/segment/store_segment.h"
+#include "oklog/store/compact.h"
 
 namespace oklog {
 
@@ -25,6 +27,7 @@ class erased_shares;
 struct stream_reading_limits {
   std::uint64_t edge_ids = 16'000'000;  // IDs in segments at the ends of the time range.
   std::uint64_t inner_ids = 8'000'000;  // IDs in all other segments.
+  std::uint64_t overlap_ids = 250'000;  // Stored IDs that are compared with queued blocks.
   // Limits the text read from queued blocks, whose index has no byte counts per stream.
   std::uint64_t text_bytes = std::uint64_t{64} * 1024 * 1024;
   // If false, stream tables are not read, and each topic in a segment is counted as one stream.
@@ -40,7 +43,8 @@ class stream_finder {
       : q_(q), axis_(axis), left_(limits) {}
 
   void add(const store_segment& segment);
-  void add(const block_ref& unconsumed);
+  // A block stays in the queue for a moment after it was stored, so lines in `stored` are omitted.
+  void add(const block_ref& unconsumed, std::span<const segment_ptr> stored = {});
 
   stream_costs take();
   // Returns one message for each index or block that could not be read.
@@ -89,6 +93,7 @@ class stream_finder {
                 wanted_streams& streams) const;
   std::vector<std::uint64_t> bytes_of_runs(const block_ref& block, const std::vector<id_run>& runs,
                                            const line_cost& rest);
+  std::vector<id_run> stored_runs(const block_ref& unconsumed, std::span<const segment_ptr> stored);
 
   const query& q_;
   histogram_axis axis_;

@@ -192,15 +192,15 @@ env::awaitable<said_costs> data_searcher::find_costs(const api::part_ask& what,
                                                      const pinned_data& p, std::string name) {
   said_costs said{line_costs(), p.covered};
   std::vector<std::string> failures;
-  const auto look_with = [&](auto& finder) {
+  const auto look_with = [&](auto& finder, const auto&... counted) {
     for (const segment_ptr& s : p.stored.segments) finder.add(*s);
-    for (const block_ref& b : p.unconsumed) finder.add(b);
+    for (const block_ref& b : p.unconsumed) finder.add(b, counted...);
     failures = finder.failures();
   };
   const auto look = [&] {
     if (what.streams) {
       stream_finder finder(what.q, *what.streams);
-      look_with(finder);
+      look_with(finder, p.stored.segments);
       said.streams = std::make_shared<stream_costs>(finder.take());
       return;
     }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <tuple>
 
 #include "oklog/record/erased_records.h"
 #include "store/erase/erased_shares.h"
@@ -40,6 +41,22 @@ std::optional<std::vector<std::uint64_t>> measure_runs(const batch& records,
   });
   if (!fits || run < runs.size()) return std::nullopt;
   return bytes;
+}
+
+auto start_of_run(const id_run& run) { return std::tuple(run.ms, run.stream, run.seq); }
+
+// Returns whether `others`, which are sorted by their start, contain all IDs of `run`.
+bool is_run_among(id_run run, const std::vector<id_run>& others) {
+  const std::uint64_t end = run.seq + run.count;
+  while (run.seq < end) {
+    auto at = std::ranges::upper_bound(others, start_of_run(run), {}, start_of_run);
+    if (at == others.begin()) return false;
+    --at;
+    if (at->ms != run.ms || at->stream != run.stream) return false;
+    if (at->seq + at->count <= run.seq) return false;
+    run.seq = at->seq + at->count;
+  }
+  return true;
 }
 
 bool spend(std::uint64_t& left, std::uint64_t amount) {
@@ -254,16 +271,40 @@ std::vector<std::uint64_t> stream_finder::bytes_of_runs(const block_ref& block,
   return bytes;
 }
 
-void stream_finder::add(const block_ref& unconsumed) {
+// Returns the stored IDs in the block's time range, sorted by their start.
+std::vector<id_run> stream_finder::stored_runs(const block_ref& unconsumed,
+                                               std::span<const segment_ptr> stored) {
+  const ulid from = std::max(unconsumed.min, q_.from);
+  const ulid to = std::min(unconsumed.max, q_.to);
+  std::vector<id_run> runs;
+  for (const segment_ptr& segment : stored) {
+    const store_footer& footer = segment->footer;
+    if (footer.max < from || to < footer.min) continue;
+    for (std::size_t i = 0; i < footer.blocks.size(); ++i) {
+      const block_header& h = footer.blocks[i].header;
+      if (h.max < from || to < h.min || !spend(left_.overlap_ids, h.records)) continue;
+      const result<block_columns> columns = ids_of_block(segment->block(i), buffer_);
+      if (!columns) continue;  // The queued copy of these lines is counted.
+      for (const id_run& run : columns->runs) {
+        if (from.ms() <= run.ms && run.ms <= to.ms()) runs.push_back(run);
+      }
+    }
+  }
+  std::ranges::sort(runs, {}, start_of_run);
+  return runs;
+}
+
+void stream_finder::add(const block_ref& unconsumed, std::span<const segment_ptr> stored) {
   if (unconsumed.max < q_.from || q_.to < unconsumed.min || unconsumed.records == 0) return;
   line_cost rest;
   const auto columns = read_columns(unconsumed, rest);
   if (!columns) return;
   const std::vector<std::uint64_t> bytes = bytes_of_runs(unconsumed, columns->runs, rest);
+  const std::vector<id_run> counted = stored_runs(unconsumed, stored);
   std::map<std::pair<std::uint32_t, std::uint64_t>, stream_costs::spans> by_stream;
   for (std::size_t i = 0; i < columns->runs.size(); ++i) {
     const id_run& run = columns->runs[i];
-    if (!in_range(run.ms)) continue;
+    if (!in_range(run.ms) || is_run_among(run, counted)) continue;
     by_stream[{run.topic, run.stream}][axis_.bucket_of(run.ms)].add({run.count, bytes[i]});
   }
   std::shared_ptr<const stream_labels> of_file;
