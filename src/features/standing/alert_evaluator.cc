@@ -563,6 +563,7 @@ std::vector<pending_notice> alert_evaluator::pending_notices() const {
 }
 
 void alert_evaluator::count_again(const alert_key& about, std::int64_t now) {
+  sent_at_ = now;
   const auto a = alerts_.find(about);
   const bool counts = about.starts_with('=') && !rule_.of_silence();
   if (a == alerts_.end() || !counts || !a->second.is.fires()) return;
@@ -582,7 +583,7 @@ void alert_evaluator::mark_notified(const pending_notice& news) {
   std::uint64_t& told = a->second.is.told[targets_.at(news.target)];
   told = std::max(told, news.turn);
   if (news.fires && rule_.repeat > duration::zero()) {
-    a->second.is.notified[targets_.at(news.target)] = std::max(notices_at_, last_pass_);
+    a->second.is.notified[targets_.at(news.target)] = std::max({notices_at_, last_pass_, sent_at_});
   }
   changed_.insert(news.about);
 }

@@ -150,6 +150,7 @@ class alert_evaluator final : public alert_source {
   std::int64_t complete_to_;          // After this time, some node could not be queried.
   std::int64_t last_pass_;
   std::int64_t notices_at_ = 0;  // The time of the last call to review_notices().
+  std::int64_t sent_at_ = 0;     // When the latest notification was prepared for sending.
   std::int64_t next_sweep_ = 0;
   std::int64_t gap_end_ = INT64_MIN;
   std::int64_t set_back_from_ = 0;  // The time that the clock showed before it was set back.

@@ -175,6 +175,20 @@ TEST_CASE("alert controls: reminders keep their interval across restarts", "[sta
   CHECK(rule.run(30) == notices{"resolved=a"});
 }
 
+TEST_CASE("alert controls: a reminder is timed from the notification, not from the last evaluation",
+          "[standing]") {
+  watched_rule rule(R"(,"repeat":"1m")");
+  alert_evaluator& source = *rule.source;
+  const std::int64_t sent = rule.now + 900;
+  source.add({ulid::make(static_cast<std::uint64_t>(sent), 1, 1), "a", "x"}, sent);
+  source.count_again("=a", sent);
+  REQUIRE(deliver(source) == notices{"firing=a"});
+  source.review_notices(sent + minute - 1);
+  CHECK(deliver(source).empty());
+  source.review_notices(sent + minute);
+  CHECK(deliver(source) == notices{"reminder=a"});
+}
+
 TEST_CASE("alert controls: when a mute ends, only the new patterns from the last hour are sent",
           "[standing]") {
   alert_rule rule = parse_alert(R"({"question":"","new":"7d","notify":["http://h/"]})").value();
