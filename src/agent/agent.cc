@@ -405,6 +405,8 @@ std::vector<ingester_target> agent::others() const {
   for (env::address at : fleet_->ingesters()) {
     at.tls = at.tls || only_tls_;
     const auto is_it = [&](const ingester_target& t) { return t.at == at; };
+    // The cluster confirms this address, even if a restored or replaced node now uses it.
+    if (!fleet_->is_silent()) std::erase_if(all, is_it);
     if (std::none_of(all.begin(), all.end(), is_it)) all.push_back({at, std::nullopt});
   }
   if (!all.empty() || !config_.targets.empty() || !fleet_->is_silent()) return all;

@@ -187,8 +187,8 @@ bool ingester_finder::is_hopeless(const search& s) const {
 bool ingester_finder::knows_others() const {
   if (!source_) return false;
   const auto places = [](auto from, auto to) {
-    std::set<std::string> all;
-    for (; from != to; ++from) all.insert(format(from->at));
+    std::set<std::pair<std::string, std::optional<ulid>>> all;
+    for (; from != to; ++from) all.emplace(format(from->at), from->id);
     return all;
   };
   const std::vector<ingester_target> now = source_();

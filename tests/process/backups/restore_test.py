@@ -254,6 +254,29 @@ class Hold(RestoreCase):
         new.stop()
         self.assertFalse(self.held(new.start()))
 
+    def test_a_managed_agent_sends_to_a_restored_node_at_the_address_of_a_node_that_it_knew(self):
+        api, durable = ("-api", oklog.free_address()), ("-ingest.durable", oklog.free_address())
+        first = self.with_id("first", *api)
+        log, spool = pathlib.Path(self.where, "app.log"), pathlib.Path(self.where, "spool")
+        log.write_text("before\n")
+        self.popen("forward", "-fleet", first.api, "-spool", str(spool), "-fleet.allow", str(log),
+                   stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.ask(first, "agents", "apply", self.private_file("input.yaml", f"name: app\npath: {log}\nstart: beginning\n"), "-yes")
+        oklog.until(lambda: self.count(first, "before") == 1 and first.queue_is_empty(), "the agent's line")
+        self.back_up(first)
+
+        # The agent learns the second node's address together with its ID, which the restored node does not have.
+        second = self.named("second", *durable, "-peer", first.addresses["cluster"]).start()
+        oklog.until(lambda: (spool / "cluster").read_text().count("member") == 2, "the agent to learn of the second node")
+        first.kill()
+        second.kill()
+        self.restore("new")
+        new = self.named("new", *api, *durable).start()
+        self.ask(new, "restore", "resume", "-old-cluster-gone", "-yes")
+        with log.open("a") as file:
+            file.write("after\n")
+        oklog.until(lambda: self.count(new, "after") == 1, "the agent to send to the restored node")
+
     def test_only_an_admin_can_resume_a_restored_cluster_and_doing_so_is_audited_and_enables_the_storage_size_limit(self):
         old = self.named("old").start()
         self.send(old, dated(3, "oldest", 2) + dated(0, "newest"))
