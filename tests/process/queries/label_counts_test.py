@@ -22,6 +22,7 @@ class LabelCounts(oklog.Case):
             oklog.until(lambda: node.query("-c").stdout.strip() == str(numbers.stop).encode(), "the lines")
             oklog.until(node.queue_is_empty, "the store")
             done = oklog.run("labels", "-json", "-store", node.api)
+            self.assertEqual(done.returncode, 0, done.stderr)
             return {row["name"]: row for row in json.loads(done.stdout)}, done.stderr.decode()
 
         rows, note = push(range(5))
