@@ -157,7 +157,7 @@ class Verdict(ClusterCase):
     def test_the_status_shows_no_ok_verdict_to_a_team_token_and_does_not_count_a_successful_forward_as_rejected(self):
         access = self.private_file("access", "nobody watch - from:192.0.2.1/32\n")
         admin = self.token = self.make_token(access, "ops", "-may", "admin")
-        team = self.make_token(access, "ana", "-may", "read", "-topics", "shop")
+        team = self.make_token(access, "ana", "-may", "read", "-topics", "web")  # It would see losses in its own topic.
         node = self.member("logs", "-name", "logs", "-access", access).start()
         sent = oklog.run("forward", "tcp://" + node.fast, stdin=b"hello\n", env={"OKLOG_TOKEN": admin})
         self.assertEqual(sent.returncode, 0, sent.stderr)
