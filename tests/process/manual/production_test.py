@@ -285,6 +285,8 @@ class Production(oklog.Case):
                 stop.set()
             writer.result()
         self.check_what_the_page_says_is_printed()
+        if str(self.written - 1) in self.ports:  # localize() would replace this number in the next command.
+            self.write_lines(10)
         # This is the page's check that a line has arrived, applied to the last line.
         self.ops.run(f"until oklog query 'numbered {self.written - 1}.'; do sleep 1; done")
         for node in NODES:
