@@ -53,9 +53,10 @@ class listed_hour {
     return finder.take();
   }
 
-  // Adds a line that differs from a stored one only in its sequence number.
-  void queue_line_beside(std::size_t stored) {
+  // Adds two lines that differ from a stored one only in the topic or the sequence number.
+  void queue_lines_beside(std::size_t stored) {
     plain_record line = records_.at(stored);
+    records_.push_back({line.id, "other", line.text});
     line.id = ulid::make(line.id.ms(), line.id.stream(), 5000);
     records_.push_back(std::move(line));
   }
@@ -124,7 +125,7 @@ TEST_CASE("streams: line counts per stream are exact for any time range and time
 
 TEST_CASE("streams: a line that is stored but still queued is counted once", "[store]") {
   listed_hour hour;
-  hour.queue_line_beside(700);
+  hour.queue_lines_beside(700);
   for (const query& q : {listed_minutes(0, 60), listed_minutes(10, 25)}) {
     const json expected = hour.line_by_line(q, {}).pack();
     CHECK(hour.stored_and_queued(q).pack() == expected);

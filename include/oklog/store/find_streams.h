@@ -93,7 +93,8 @@ class stream_finder {
                 wanted_streams& streams) const;
   std::vector<std::uint64_t> bytes_of_runs(const block_ref& block, const std::vector<id_run>& runs,
                                            const line_cost& rest);
-  std::vector<id_run> stored_runs(const block_ref& unconsumed, std::span<const segment_ptr> stored);
+  std::vector<id_run> stored_runs(const block_ref& unconsumed, const block_columns& queued,
+                                  std::span<const segment_ptr> stored);
 
   const query& q_;
   histogram_axis axis_;

@@ -43,7 +43,9 @@ std::optional<std::vector<std::uint64_t>> measure_runs(const batch& records,
   return bytes;
 }
 
-auto start_of_run(const id_run& run) { return std::tuple(run.ms, run.stream, run.seq); }
+auto start_of_run(const id_run& run) {
+  return std::tuple(run.topic, run.ms, run.stream, run.seq);
+}
 
 // Returns whether `others`, which are sorted by their start, contain all IDs of `run`.
 bool is_run_among(id_run run, const std::vector<id_run>& others) {
@@ -52,7 +54,7 @@ bool is_run_among(id_run run, const std::vector<id_run>& others) {
     auto at = std::ranges::upper_bound(others, start_of_run(run), {}, start_of_run);
     if (at == others.begin()) return false;
     --at;
-    if (at->ms != run.ms || at->stream != run.stream) return false;
+    if (at->topic != run.topic || at->ms != run.ms || at->stream != run.stream) return false;
     if (at->seq + at->count <= run.seq) return false;
     run.seq = at->seq + at->count;
   }
@@ -271,8 +273,10 @@ std::vector<std::uint64_t> stream_finder::bytes_of_runs(const block_ref& block,
   return bytes;
 }
 
-// Returns the stored IDs in the block's time range, sorted by their start.
+// Returns the stored IDs in the block's time range, sorted by their start. Their topics are
+// numbered as in `queued`.
 std::vector<id_run> stream_finder::stored_runs(const block_ref& unconsumed,
+                                               const block_columns& queued,
                                                std::span<const segment_ptr> stored) {
   const ulid from = std::max(unconsumed.min, q_.from);
   const ulid to = std::min(unconsumed.max, q_.to);
@@ -282,10 +286,13 @@ std::vector<id_run> stream_finder::stored_runs(const block_ref& unconsumed,
     if (footer.max < from || to < footer.min) continue;
     for (std::size_t i = 0; i < footer.blocks.size(); ++i) {
       const block_header& h = footer.blocks[i].header;
-      if (h.max < from || to < h.min || !spend(left_.overlap_ids, h.records)) continue;
+      if (h.max < from || to < h.min) continue;
+      const auto topic = std::ranges::find(queued.topics, footer.topics[footer.blocks[i].topic]);
+      if (topic == queued.topics.end() || !spend(left_.overlap_ids, h.records)) continue;
       const result<block_columns> columns = ids_of_block(segment->block(i), buffer_);
       if (!columns) continue;  // The queued copy of these lines is counted.
-      for (const id_run& run : columns->runs) {
+      for (id_run run : columns->runs) {
+        run.topic = static_cast<std::uint32_t>(topic - queued.topics.begin());
         if (from.ms() <= run.ms && run.ms <= to.ms()) runs.push_back(run);
       }
     }
@@ -300,7 +307,7 @@ void stream_finder::add(const block_ref& unconsumed, std::span<const segment_ptr
   const auto columns = read_columns(unconsumed, rest);
   if (!columns) return;
   const std::vector<std::uint64_t> bytes = bytes_of_runs(unconsumed, columns->runs, rest);
-  const std::vector<id_run> counted = stored_runs(unconsumed, stored);
+  const std::vector<id_run> counted = stored_runs(unconsumed, *columns, stored);
   std::map<std::pair<std::uint32_t, std::uint64_t>, stream_costs::spans> by_stream;
   for (std::size_t i = 0; i < columns->runs.size(); ++i) {
     const id_run& run = columns->runs[i];
