@@ -34,19 +34,19 @@ inline std::uint64_t rough_bits(std::uint64_t value) {
 
 const encoded_column& column_encoder::encode(const std::string& name, value_kind kind,
                                              std::span<const std::string_view> values,
-                                             bool prefer_typed) {
+                                             typed_storage typed) {
   values_ = values;
   if (kind == value_kind::line) {
     write_texts();
     return out_;
   }
   const auto write_typed = [this] { return write_times() || write_numbers() || write_hex(); };
-  if (prefer_typed && write_typed()) return out_;
+  if (typed == typed_storage::always && write_typed()) return out_;
   const bool few = collect_entries(few_entries_max);
   // A short column always has few distinct values, so use a dictionary only if the values repeat.
   const bool repeated = few && (entries_.size() == 1 || entries_.size() <= values_.size() / 2);
-  const bool typed = !prefer_typed && !repeated && kind != value_kind::level;
-  if (typed && write_typed()) return out_;
+  const bool may_be_typed = typed == typed_storage::unless_repeated && kind != value_kind::level;
+  if (may_be_typed && !repeated && write_typed()) return out_;
   if (few) {
     write_dictionary();
   } else {

@@ -16,15 +16,18 @@
 
 namespace oklog::columns {
 
+// Selects when times, numbers and IDs are stored as such, instead of as text.
+enum class typed_storage : std::uint8_t { unless_repeated, always, never };
+
 class column_encoder {
  public:
   explicit column_encoder(packer& p, std::uint64_t seed) : packer_(p), entries_(seed) {}
 
   // Returns the encoded column, which is valid until the next call. REQUIRES: `values` is not
-  // empty, and a level column has at most 256 distinct values. If `prefer_typed` is true, times,
-  // numbers and IDs are stored as such even if they repeat often enough for a dictionary.
+  // empty, and a level column has at most 256 distinct values.
   const encoded_column& encode(const std::string& name, value_kind kind,
-                               std::span<const std::string_view> values, bool prefer_typed = false);
+                               std::span<const std::string_view> values,
+                               typed_storage typed = typed_storage::unless_repeated);
 
  private:
   // Caches whether a dictionary made a high-cardinality column smaller, which is slow to test. The

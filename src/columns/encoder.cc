@@ -22,6 +22,16 @@ constexpr std::size_t sampled_bytes_min = std::size_t{16} * 1024;
 // A block needs at least this much text per step (a choice between pieces). With more steps,
 // rebuilding lines is much slower than decompressing text.
 constexpr std::size_t bytes_per_step_min = 16;
+// Hex IDs that are rarer than this are stored as text. A filter indexes only whole IDs, so one
+// checksum in a hex column would force every search for a shorter ID to read the block.
+constexpr std::size_t lines_per_hex_id_max = 8;
+
+typed_storage storage_for(const variable_column& c, std::string_view value, std::size_t lines) {
+  if (c.type == variable_class::word) return typed_storage::unless_repeated;
+  const bool is_hex = c.type == variable_class::id && value.find('-') == std::string_view::npos;
+  const bool is_rare = c.count * lines_per_hex_id_max < lines;
+  return is_hex && is_rare ? typed_storage::never : typed_storage::always;
+}
 
 }  // namespace
 
@@ -126,7 +136,7 @@ void encoder::state::add_variables(const template_text& from) {
     values.resize(c.count);
     std::ranges::transform(variables.values(c), values.begin(),
                            [&from](text_span span) { return from.view(span); });
-    const bool typed = c.type != variable_class::word;
+    const typed_storage typed = storage_for(c, values.front(), from.lines.size());
     writer.add_column({}, value_kind::token, c.count,
                       &types.encode(std::string(c.key), value_kind::token, values, typed));
   }

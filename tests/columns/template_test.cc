@@ -109,6 +109,15 @@ TEST_CASE_METHOD(template_encoding, "templates: IDs share a column, even if they
   CHECK(encoder.ids().size() == 100);
 }
 
+TEST_CASE_METHOD(template_encoding, "templates: a rare checksum is indexed as text, not as an ID") {
+  encode(numbered_lines(100, [](int i) {
+    const std::string id = to_hex(xxh3_128(std::to_string(i)));
+    return "trace " + id + (i % 50 == 0 ? " pulled image " + id + id : "");
+  }));
+  REQUIRE(encoder.ids().size() == 100);
+  for (const columns::text_span& id : encoder.ids()) CHECK(id.size == 32);
+}
+
 TEST_CASE_METHOD(template_encoding, "templates: a line has at most 64 variables") {
   encode(numbered_lines(100, [](int i) {
     std::string line;
