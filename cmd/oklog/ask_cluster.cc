@@ -16,6 +16,9 @@ namespace {
 
 constexpr std::uint64_t answer_bytes_max = 64 * 1024 * 1024;
 constexpr std::size_t asked_at_once = 16;
+constexpr duration status_wait = std::chrono::seconds(10);
+// A node may wait 30 seconds for another node before it returns a partial result.
+constexpr duration search_wait = std::chrono::minutes(1);
 
 constexpr json_struct seen_member_json([](auto& f, auto& m) {
   f("name", m.name);
@@ -32,10 +35,11 @@ constexpr json_struct seen_member_json([](auto& f, auto& m) {
 constexpr std::array<api::refusal_rule, 2> access_denials{
     {{401, errc::invalid}, {403, errc::invalid}}};
 
-env::awaitable<result<json_answer>> fetch_json(env::environment env, std::string url, bool advise) {
+env::awaitable<result<json_answer>> fetch_json(env::environment env, std::string url, bool advise,
+                                               duration wait = status_wait) {
   http::client_options limits;
   limits.connect_wait = std::chrono::seconds(2);
-  limits.head_wait = std::chrono::seconds(10);
+  limits.head_wait = wait;
   limits.body_gap = std::chrono::seconds(10);
   http::client client(env, limits);
   api::call_terms terms{.unknown_route = errc::unavailable,
@@ -94,6 +98,10 @@ env::awaitable<void> ask_statuses_by_proxy(env::environment env,
 
 env::awaitable<result<json_answer>> get_json(env::environment env, std::string url) {
   return fetch_json(env, std::move(url), true);
+}
+
+env::awaitable<result<json_answer>> get_search_json(env::environment env, std::string url) {
+  return fetch_json(env, std::move(url), true, search_wait);
 }
 
 env::awaitable<result<>> tell(env::environment env, std::string url) {

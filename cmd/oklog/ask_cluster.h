@@ -38,6 +38,8 @@ struct json_answer {  // a result<> of JSON itself is ambiguous: JSON can be mad
   bool knows_search = false;  // it has X-Oklog-Search
 };
 env::awaitable<result<json_answer>> get_json(env::environment env, std::string url);
+// Works like get_json(), but waits long enough for a route that searches the whole cluster.
+env::awaitable<result<json_answer>> get_search_json(env::environment env, std::string url);
 
 // Posts to a URL. Error: also invalid, where it is refused: the node's own sentence.
 env::awaitable<result<>> tell(env::environment env, std::string url);

@@ -25,7 +25,7 @@ env::awaitable<result<cost_table>> ask_costs(env::environment env, std::string b
                                              std::vector<http::parameter> asked) {
   if (!label.empty()) asked.push_back({"label", label});
   CO_TRY_LET(const json_answer said,
-             co_await get_json(env, base + "/store/labels?" + http::format_query(asked)));
+             co_await get_search_json(env, base + "/store/labels?" + http::format_query(asked)));
   const auto is_search = [](const http::parameter& p) { return p.name == "search"; };
   if (!said.knows_search && std::ranges::any_of(asked, is_search)) {
     co_return fail(errc::invalid, too_old_for("-search with parentheses, colons or OR"));

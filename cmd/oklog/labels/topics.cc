@@ -78,7 +78,7 @@ env::awaitable<int> list_topics(env::environment env, std::string base,
                                 std::vector<http::parameter> asked, bool bytes, bool disks_only,
                                 bool as_json) {
   const std::string url = base + "/store/histogram?" + http::format_query(asked);
-  const auto said = co_await get_json(env, url);
+  const auto said = co_await get_search_json(env, url);
   if (!said) co_return say("topics", said.error().what, exit_error);
   std::vector<topic_row> rows = rows_in(said->json);
   if (bytes || as_json) co_await add_bytes(env, base, asked, rows);

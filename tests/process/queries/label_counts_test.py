@@ -1,5 +1,7 @@
-"""Tests that `oklog labels` reports when it could not count all values."""
+"""Tests that `oklog labels` reports when it could not count all values, and that it waits for a slow node."""
 import json
+import signal
+import subprocess
 import time
 import unittest
 import urllib.request
@@ -33,6 +35,19 @@ class LabelCounts(oklog.Case):
         for name in cut:
             self.assertIs(rows[name]["exact"], False)
             self.assertRegex(note, f"lower bound for .*{name}")
+
+    def test_labels_and_topics_wait_longer_than_ten_seconds_for_a_node(self):
+        node = self.node(*oklog.QUICK).start()
+        node.forward(b"hello\n", "-label", "zone=a")
+        oklog.until(lambda: node.query("-c").stdout.strip() == b"1", "the line")
+        node.process.send_signal(signal.SIGSTOP)
+        commands = {expected: self.popen(verb, "-store", node.api, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+                    for verb, expected in (("labels", b"zone"), ("topics", b"default"))}
+        time.sleep(12)
+        node.process.send_signal(signal.SIGCONT)
+        for expected, command in commands.items():
+            output, errors = command.communicate(timeout=oklog.PATIENCE)
+            self.assertIn(expected, output, errors)
 
 
 if __name__ == "__main__":
