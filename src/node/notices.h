@@ -56,6 +56,9 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"size_cut_rule_earlier",
      "the topic {topic} is complete only from {since} ({reach} instead of {time}), because older "
      "lines were deleted to stay within -store.segment-retain-size"},
+    {"size_limit_too_high",
+     "the disk that holds {path} has space for at most {usable} of data, so it will be full before "
+     "-store.segment-retain-size ({limit}) deletes anything. Lower that limit or -disk.reserve"},
     {"write_failing",
      "the ingester cannot write to its disk and keeps retrying. Repair the disk before you restart "
      "this node, because some lines may exist only in memory"},

@@ -6,6 +6,7 @@
 #include "node/cluster/membership.h"
 #include "node/notices.h"
 #include "node/store/holders.h"
+#include "oklog/base/size_text.h"
 
 namespace oklog::node {
 namespace {
@@ -120,6 +121,16 @@ std::vector<api::notice> attention_of(const api::node_status& s) {
   add_disks(s.disks, out);
   add_counted(out, "members_suspect", s.members.suspect);
   return out;
+}
+
+void add_size_limit_note(std::uint64_t limit, const api::disk_status& disk,
+                         std::vector<api::notice>& notes) {
+  const std::uint64_t capacity = disk.used.value_or(0) + disk.free;
+  const std::uint64_t usable = capacity - std::min(capacity, disk.reserve);
+  if (limit == 0 || disk.total == 0 || limit < usable) return;
+  notes.push_back(make_notice(
+      "size_limit_too_high",
+      {{"path", disk.path}, {"usable", bytes_text(usable)}, {"limit", bytes_text(limit)}}));
 }
 
 std::vector<api::notice> config_notices(const config_state& state) {

@@ -22,6 +22,9 @@ api::notice clocks_apart(const ulid& store, duration offset, const ulid& node);
 // The most urgent first. Missing nodes are listed in `s.answers`, not here.
 std::vector<api::notice> attention_of(const api::node_status& s);
 std::vector<api::notice> notes_of(const api::node_status& s);
+// Adds a note if the store's disk cannot hold `limit` bytes, even without other programs' files.
+void add_size_limit_note(std::uint64_t limit, const api::disk_status& disk,
+                         std::vector<api::notice>& notes);
 std::vector<api::notice> config_notices(const config_state& state);
 
 }  // namespace oklog::node

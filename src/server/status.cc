@@ -178,6 +178,9 @@ api::node_status status_reporter::now() const {
   s.attention = attention_of(s);
   explain_denied_files(of_.denied, s);
   s.notes = notes_of(s);
+  if (of_.st != nullptr && !s.disks.empty()) {
+    add_size_limit_note(of_.st->options().log.retention.retain_bytes, s.disks.back(), s.notes);
+  }
   add_shortage(s);
   add_stalled_queue(s);
   if (const std::size_t n = of_.deleted != nullptr ? of_.deleted->found().size() : 0; n > 0) {

@@ -35,6 +35,14 @@ class RetainPercent(oklog.Case):
         self.assertIn("the disk will be full before the store reaches " + FLAG, node.log())
         self.assertEqual(self.node(FLAG, "150KB").start().metric(LIMIT), 150_000)
 
+    def test_the_status_has_a_note_if_the_disk_is_too_small_for_the_size_limit(self) -> None:
+        for limit, expected in (("100%", True), ("9000000GB", True), ("1MB", False), ("0", False)):
+            node = self.node(FLAG, limit).start()
+            oklog.until(lambda n=node: oklog.run("status", "-store", n.api).returncode == 0, "a healthy status")
+            status = " ".join(oklog.run("status", "-store", node.api).stdout.decode().split())
+            self.assertEqual("will be full before " + FLAG in status, expected, status)
+            node.stop()
+
     def test_a_size_limit_that_looks_like_a_percentage_without_the_percent_sign_causes_a_warning(self) -> None:
         self.assertIn("For a percentage, write 80%", self.node(FLAG, "80").start().log())
 
