@@ -143,7 +143,7 @@ env::awaitable<result<link_ptr>> session_greeter::greet(std::unique_ptr<env::str
   const session::welcome& said = *(*link)->talk.host();
   if (target.id && *target.id != said.node) {
     (*link)->stream->close();
-    co_return fail(errc::conflict, "a different node now uses this address");
+    co_return fail(errc::unavailable, "a different node now uses this address");
   }
   const auto admitted = admit_(said, target);
   if (!admitted) {
