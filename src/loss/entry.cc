@@ -1,6 +1,7 @@
 #include "oklog/loss/entry.h"
 
 #include <algorithm>
+#include <map>
 #include <tuple>
 
 #include "oklog/base/json_fields.h"
@@ -45,6 +46,25 @@ auto subject_key(const entry& e) {
                         std::tuple(e.agent.empty() ? std::string_view(e.topic) : ""));
 }
 
+// An agent that is given a token sends its entries again, and they are then stored under
+// "TOKEN/ID". Agents choose their own IDs, so an entry with fewer lines never replaces the old one.
+void drop_entries_resent_with_token(std::vector<entry>& all) {
+  const auto key_of = [](const entry& e, std::string agent) {
+    return std::tuple(std::move(agent), e.code, e.overflow, e.subject, e.id);
+  };
+  std::map<decltype(key_of({}, "")), entry> resent;
+  for (const entry& e : all) {
+    const std::size_t slash = e.agent.rfind('/');
+    if (slash != std::string::npos) resent[key_of(e, e.agent.substr(slash + 1))] = e;
+  }
+  std::erase_if(all, [&](const entry& e) {
+    if (e.agent.empty() || e.problem) return false;
+    const auto at = resent.find(key_of(e, e.agent));
+    return at != resent.end() && at->second.lines >= e.lines &&
+           (e.topic.empty() || e.topic == at->second.topic);
+  });
+}
+
 }  // namespace
 
 void entry::add(const entry& other) {
@@ -80,6 +100,7 @@ std::vector<entry> merged(std::vector<entry> all) {
       out.push_back(std::move(e));
     }
   }
+  drop_entries_resent_with_token(out);
   std::ranges::stable_sort(out, std::greater(),
                            [](const entry& e) { return std::tie(e.problem, e.last); });
   return out;

@@ -246,5 +246,24 @@ TEST_CASE_METHOD(one_log, "loss log: nodes' counts add up, but an agent's are co
   CHECK(merged(all)[0].lines == 5);
 }
 
+TEST_CASE_METHOD(one_log, "loss log: an entry that an agent repeats with a token is listed once",
+                 "[loss]") {
+  std::vector<entry> all{agents_entry("a", 3), agents_entry("a", 5)};
+  all[0].agent = "id";
+  all[1].agent = "shop/id";
+  REQUIRE(merged(all).size() == 1);
+  CHECK(merged(all)[0].lines == 5);
+  SECTION("a smaller loss does not replace the entry") {
+    all[1].lines = 2;
+  }
+  SECTION("the entry of another token is kept") {
+    all[0].agent = "billing/id";
+  }
+  SECTION("the entry of another topic is kept") {
+    all[0].topic = "billing";
+  }
+  CHECK(merged(all).size() == 2);
+}
+
 }  // namespace
 }  // namespace oklog::loss

@@ -45,6 +45,29 @@ class AgentLosses(AgentCase):
             damage(spool)
         oklog.until(lambda: codes_at(node.api) == ["spool_damaged"], "the node to list the loss")
 
+    def test_a_loss_is_listed_once_after_the_agent_gets_a_token(self) -> None:
+        node = self.node().start()
+        spool = pathlib.Path(self.where, "spool")
+
+        def send(text: str, token: str = "") -> None:
+            path = self.append(f"{text}.log", f"{text}\n")
+            done = oklog.run("forward", "-spool", str(spool), path, node.durable, env={"OKLOG_TOKEN": token})
+            self.assertEqual(done.returncode, 0, done.stderr)
+
+        send("first")
+        damage(spool)
+        send("second")
+        oklog.until(lambda: codes_at(node.api) == ["spool_damaged"], "the node to list the loss")
+        node.stop()
+        access = self.private_file("access")
+        admin = self.make_token(access, "admin", "-may", "admin")
+        writer = self.make_token(access, "agents", "-may", "write")
+        node = self.node("-access", access).start()
+        send("third", writer)
+        oklog.until(lambda: b'"agents/' in node.get("/-/status", {"Authorization": "Bearer " + admin})[-1], "the repeated entry")
+        listed = oklog.run("status", "-losses", "-store", node.api, env={"OKLOG_TOKEN": admin}).stdout.decode()
+        self.assertEqual(listed.count("spool_damaged"), 1, listed)
+
     def test_a_built_in_agent_uses_the_loss_log_of_its_node(self) -> None:
         node = self.node("-file", self.append("app.log", "hello\n")).start()
         self.stored(node, "hello")
