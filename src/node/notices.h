@@ -57,8 +57,9 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "the topic {topic} is complete only from {since} ({reach} instead of {time}), because older "
      "lines were deleted to stay within -store.segment-retain-size"},
     {"size_limit_too_high",
-     "the disk that holds {path} has space for at most {usable} of data, so it will be full before "
-     "-store.segment-retain-size ({limit}) deletes anything. Lower that limit or -disk.reserve"},
+     "-store.segment-retain-size ({limit}) has no effect, because the disk that holds {path} would "
+     "be full first. Even without other files, the store can use at most {usable} there, after the "
+     "space that the file system and -disk.reserve hold back. Lower the limit"},
     {"write_failing",
      "the ingester cannot write to its disk and keeps retrying. Repair the disk before you restart "
      "this node, because some lines may exist only in memory"},

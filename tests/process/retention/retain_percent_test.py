@@ -40,7 +40,7 @@ class RetainPercent(oklog.Case):
             node = self.node(FLAG, limit).start()
             oklog.until(lambda n=node: oklog.run("status", "-store", n.api).returncode == 0, "a healthy status")
             status = " ".join(oklog.run("status", "-store", node.api).stdout.decode().split())
-            self.assertEqual("will be full before " + FLAG in status, expected, status)
+            self.assertEqual("would be full first" in status, expected, status)
             node.stop()
 
     def test_a_size_limit_that_looks_like_a_percentage_without_the_percent_sign_causes_a_warning(self) -> None:

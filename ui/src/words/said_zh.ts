@@ -16,7 +16,7 @@ export const noticesZh: Record<string, string> = {
   lines_too_old: "存储节点丢弃了到达时已超过保留期的日志（{lines}）。请检查发送方的时钟和积压，或用 `oklog keep` 延长该主题的保留期",
   retention_paused: "已存日志中有超过一天的空档，时钟可能有误，因此过期日志暂未删除。请检查时钟。节点启动一小时后会恢复删除",
   retention_shortened: "-store.segment-retain 已从 {from} 缩短为 {to}，部分已存日志将提前过期。如属误操作，请改回原值，并在 -store.segment-purge 到期前恢复 *.trashed 文件",
-  size_limit_too_high: "{path} 所在磁盘最多只能存放 {usable} 数据，在 -store.segment-retain-size（{limit}）开始删除之前就会写满。请调低该限制或 -disk.reserve",
+  size_limit_too_high: "-store.segment-retain-size（{limit}）不起作用，因为 {path} 所在磁盘会先写满。扣除文件系统和 -disk.reserve 保留的空间后，即使没有其他文件，也最多只能使用 {usable}。请调低该限制",
   write_failing: "磁盘拒绝写入，节点正在重试；请先修复磁盘再重启节点，因为部分日志可能只在内存中",
   queue_damaged: "接收队列中有 {n} 个文件无法完整读取（名称见节点日志）；请检查文件的属主和权限，并查看 {path}/quarantine，处理完后删除其中的文件",
   segments_missing: "节点停止期间有 {n} 个数据文件消失；请停止节点，将文件放回 {path} 后再启动；如已丢失，请删除 {path}/quarantine/missing-segments",
