@@ -60,8 +60,9 @@ void drop_entries_resent_with_token(std::vector<entry>& all) {
   std::erase_if(all, [&](const entry& e) {
     if (e.agent.empty() || e.problem) return false;
     const auto at = resent.find(key_of(e, e.agent));
-    return at != resent.end() && at->second.lines >= e.lines &&
-           (e.topic.empty() || e.topic == at->second.topic);
+    if (at == resent.end() || at->second.lines < e.lines) return false;
+    // An agent does not always know the topic, for example while its spool is empty.
+    return e.topic.empty() || at->second.topic.empty() || e.topic == at->second.topic;
   });
 }
 

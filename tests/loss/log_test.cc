@@ -250,6 +250,7 @@ TEST_CASE_METHOD(one_log, "loss log: an entry that an agent repeats with a token
                  "[loss]") {
   std::vector<entry> all{agents_entry("a", 3), agents_entry("a", 5)};
   all[0].agent = "id";
+  all[0].topic = "billing";
   all[1].agent = "shop/id";
   REQUIRE(merged(all).size() == 1);
   CHECK(merged(all)[0].lines == 5);
@@ -260,7 +261,7 @@ TEST_CASE_METHOD(one_log, "loss log: an entry that an agent repeats with a token
     all[0].agent = "billing/id";
   }
   SECTION("the entry of another topic is kept") {
-    all[0].topic = "billing";
+    all[1].topic = "shop";
   }
   CHECK(merged(all).size() == 2);
 }
