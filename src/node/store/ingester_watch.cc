@@ -120,7 +120,9 @@ env::awaitable<void> ingester_watch::wait_at(std::string address, ingester& at) 
 env::awaitable<bool> ingester_watch::ask(std::string address, ingester& at) {
   const boot_time asked = env_.clock.boot();
   const bool had_some = at.has_some;
-  const duration wait = had_some ? duration::zero() : cluster::mark_asked_every;
+  // The first mark is fetched at once, because without one a crash would make every query partial.
+  const bool needs_mark = at.heard == cluster::low_water{};
+  const duration wait = had_some || needs_mark ? duration::zero() : cluster::mark_asked_every;
   auto asking = at.client.waiting(address, wait, members_.self().id, run_, at.heard);
   const auto any = co_await std::move(asking);
   if (!any) {
