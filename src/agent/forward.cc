@@ -14,6 +14,7 @@
 #include "node/cluster/addresses.h"
 #include "oklog/api/admin_api.h"
 #include "oklog/base/backoff.h"
+#include "oklog/env/event.h"
 #include "oklog/env/net.h"
 #include "oklog/http/server.h"
 #include "oklog/input/lines.h"
@@ -65,6 +66,9 @@ constexpr backoff ask_for_sessions(std::chrono::seconds(5), std::chrono::minutes
 // line.
 constexpr duration ask_who_was_silent[] = {std::chrono::seconds(10), std::chrono::minutes(1),
                                            std::chrono::minutes(10)};
+// The longest time that a status request waits for the agent to start.
+constexpr duration startup_wait = std::chrono::seconds(5);
+constexpr const char* still_starting = "the agent is still opening its spool. Try again shortly";
 
 }  // namespace
 
@@ -84,7 +88,8 @@ class forwarder::impl {
         metrics_(registry_),
         agent_(std::make_unique<agent>(env_, config_, metrics_)),
         tasks_(env.loop),
-        reading_(env.loop) {}
+        reading_(env.loop),
+        startup_ended_(env.loop) {}
 
   env::awaitable<int> run();
   void stop();
@@ -101,6 +106,8 @@ class forwarder::impl {
   void take_first(std::string buffer, const result<std::size_t>& n);
   env::awaitable<result<>> serve_api();
   env::awaitable<result<>> say(std::string type, std::string text, http::responder* out);
+  env::awaitable<result<>> send_status(http::responder* out);
+  void announce_ready();
 
   env::environment env_;
   forward_config config_;
@@ -119,6 +126,8 @@ class forwarder::impl {
   env::task_group tasks_;
   env::task_group reading_;
   std::optional<result<std::string>> first_;  // of the pipe; empty: it has ended
+  env::event startup_ended_;
+  bool ready_ = false;
   bool stopping_ = false;
 };
 
@@ -126,6 +135,20 @@ env::awaitable<result<>> forwarder::impl::say(std::string type, std::string text
                                               http::responder* out) {
   out->set("Content-Type", type);
   co_return co_await out->send(200, text);
+}
+
+// Until the agent has started, its status would show no inputs and no queued lines.
+env::awaitable<result<>> forwarder::impl::send_status(http::responder* out) {
+  if (!ready_) (void)co_await startup_ended_.wait_for(startup_wait);
+  if (!ready_) co_return fail(errc::unavailable, still_starting);
+  co_return co_await say("application/json; charset=utf-8", agent_->status_json(), out);
+}
+
+void forwarder::impl::announce_ready() {
+  ready_ = true;
+  startup_ended_.notify();
+  if (!api_) return;
+  env_.log.info("ready", {{"addresses", format(named_addresses{{"api", api_->local()}})}});
 }
 
 env::awaitable<result<>> forwarder::impl::serve_api() {
@@ -139,13 +162,13 @@ env::awaitable<result<>> forwarder::impl::serve_api() {
   auto listener = net->listen(*config_.api);
   if (!listener) co_return with_context("-api " + format(*config_.api), listener.error());
   api_ = std::move(*listener);
-  api::add_health_routes(routes_, [] { return std::string(); });
+  api::add_health_routes(routes_, [this] { return std::string(ready_ ? "" : still_starting); });
   const auto metrics = [this](const http::request&, http::responder& out) {
     return say("text/plain; version=0.0.4; charset=utf-8",
                registry_.text() + agent_->source_metrics(), &out);
   };
   const auto status = [this](const http::request&, http::responder& out) {
-    return say("application/json; charset=utf-8", agent_->status_json(), &out);
+    return send_status(&out);
   };
   routes_.add(http::route(http::method::get, "/metrics", http::scope::admin, metrics))
       .has_own_place = true;
@@ -154,7 +177,6 @@ env::awaitable<result<>> forwarder::impl::serve_api() {
   tasks_.spawn(server_->run());
   named_addresses addresses;
   addresses.emplace_back("api", api_->local());
-  env_.log.info("ready", {{"addresses", format(addresses)}});
   co_return co_await write_addresses(env_, config_.addr_file, std::move(addresses));
 }
 
@@ -263,6 +285,7 @@ env::awaitable<int> forwarder::impl::run() {
   auto ready = co_await serve_api();
   const bool begins = !pipe_ || spools_at_once();
   if (ready && begins) ready = co_await agent_->start();
+  if (ready) announce_ready();
   int code = 1;
   if (!ready) {
     env_.log.error("cannot start", {{"err", ready.error().what}});
