@@ -82,7 +82,7 @@ spec:
                   matchLabels: {app: oklog}
       containers:
         - name: oklog
-          image: oklog:0.6.0
+          image: oklog:0.7.0
           args:
             - ingeststore
             - -peer=oklog-nodes.oklog.svc
