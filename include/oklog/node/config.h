@@ -121,6 +121,9 @@ struct config {
   std::uint64_t disk_reserve = 0;                 // bytes kept free; 0: min(5 % of the disk, 1 GiB)
   cluster::formats reads = cluster::all_formats;  // tests act as an older version with fewer
   std::string site;  // what may fail as a whole, such as a zone; or empty
+  // A live stream remembers this many of the lines that it has sent, to avoid repeating them.
+  // Beyond that, it reports the time range in which lines may be missing or repeated (rule K46).
+  std::size_t stream_memory_max = 1'000'000;
   gossip_options gossip;
   access_options access;
   oidc_options oidc;
