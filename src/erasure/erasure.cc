@@ -1,12 +1,15 @@
 #include "oklog/erasure/erasure.h"
 
 #include <algorithm>
+#include <charconv>
 #include <tuple>
 
 #include "oklog/base/bytes.h"
 
 namespace oklog {
 namespace {
+
+constexpr std::string_view confirmation_key_prefix = "confirmed ";
 
 // The check that covered more records wins. If the counts are equal, the earlier check wins.
 bool supersedes(const erasure_end& a, const erasure_end& b) {
@@ -40,6 +43,22 @@ std::uint64_t erasure::lines() const {
   std::uint64_t sum = facts.found.lines;
   for (const auto& [node, count] : discarded) sum += count;
   return sum;
+}
+
+std::optional<wall_time> erasure::confirmed_at() const {
+  std::optional<wall_time> earliest;
+  for (const auto& [key, count] : discarded) {
+    if (!key.starts_with(confirmation_key_prefix)) continue;
+    std::int64_t ms = 0;
+    const char* const digits = key.data() + confirmation_key_prefix.size();
+    if (std::from_chars(digits, key.data() + key.size(), ms).ec != std::errc()) continue;
+    if (!earliest || from_unix_ms(ms) < *earliest) earliest = from_unix_ms(ms);
+  }
+  return earliest;
+}
+
+void erasure::add_confirmation(wall_time time) {
+  discarded.emplace(std::string(confirmation_key_prefix) + std::to_string(unix_ms(time)), 0);
 }
 
 std::vector<std::string> erasure::closed_topics() const {

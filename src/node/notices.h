@@ -206,6 +206,9 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "templates are enabled. Upgrade that store, or start it if it is down. If it will not return, "
      "run `oklog forget {id}`"},
     // Erasures, retention by topic, and the errors and warnings shown before a retention change
+    {"erasure_unconfirmed",
+     "erasure {id} is not confirmed, because too few nodes have saved it, so other nodes may still "
+     "return the erased lines. Start or reconnect the nodes that `oklog erase list {id}` names"},
     {"erasure_overdue",
      "erasure {id} has not finished after more than an hour, and is still waiting for {places}. "
      "For details, run `oklog erase list {id}`"},

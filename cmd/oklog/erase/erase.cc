@@ -70,6 +70,12 @@ int say_erase_failure(const error& why, const std::string& base) {
   return say("erase", about_usual_node(why, base + "/").what, exit_error);
 }
 
+int say_unconfirmed(const error& failure, const ulid& id) {
+  say("erase", failure.what, exit_error);
+  return say("erase", "to see when it is confirmed, run: oklog erase list " + format(id),
+             exit_error);
+}
+
 env::awaitable<int> list_erasures(env::environment env, std::string base, erase_options o) {
   api::erase_client client(env, base);
   const auto all = co_await client.receipts(o.erasure);
@@ -86,6 +92,9 @@ env::awaitable<int> list_erasures(env::environment env, std::string base, erase_
 env::awaitable<int> end_erasure(env::environment env, std::string base, erase_options o) {
   api::erase_client client(env, base);
   const auto done = co_await client.end(*o.erasure);
+  if (!done && has_cause(done.error(), api::erasure_unconfirmed_cause)) {
+    co_return say_unconfirmed(done.error(), *o.erasure);
+  }
   if (!done) co_return say_erase_failure(done.error(), base);
   (void)write_out(o.json ? to_json(*done) : erase_ended_screen(*done));
   co_return exit_done;
@@ -159,6 +168,9 @@ env::awaitable<int> erase_lines(env::environment env, std::string base, erase_op
   const std::optional<int> code = co_await review_erasure(env.loop, o, *preview);
   if (code) co_return *code;
   const auto done = co_await client.confirm(preview->id, o.search.allow_partial);
+  if (!done && has_cause(done.error(), api::erasure_unconfirmed_cause)) {
+    co_return say_unconfirmed(done.error(), preview->id);
+  }
   if (!done) {
     const int failed = say_erase_failure(done.error(), base);
     if (failed != exit_error) co_return failed;
@@ -269,7 +281,8 @@ int run_erase(const std::vector<std::string>& args) {
           "match and asks for confirmation, because erasing cannot be undone. `oklog erase list` "
           "shows a receipt for each erasure. `oklog erase end` stops an erasure from matching new "
           "lines and deletes its query once all disks have been searched. All of these require the "
-          "admin permission. Exit codes: 0 done, 1 refused, 2 error, 3 the search was partial.",
+          "admin permission. Exit codes: 0 done, 1 refused, 2 error or too few stores have saved "
+          "the erasure, 3 the search was partial.",
           "[flags] | list [ID] | end ID");
   declare_erase(f, o);
   if (auto code = f.parse(args)) return *code;

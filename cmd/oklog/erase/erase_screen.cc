@@ -90,6 +90,29 @@ std::string progress_of_erasure(const api::erase_receipt& r) {
   return text;
 }
 
+// An older node's receipt has only the time at which the admin confirmed the preview.
+wall_time confirmation_time(const api::erase_receipt& r) {
+  return r.confirmed_at.value_or(r.facts.confirmed);
+}
+
+// The request has its own row only if the confirmation is pending or took a noticeable time.
+std::string confirmation_rows(const api::erase_receipt& r) {
+  const std::string admin = " by " + printable(r.facts.who) + "\n";
+  const std::string requested = "requested   " + hour_text(r.facts.confirmed) + admin;
+  if (!r.unconfirmed) {
+    const std::string confirmed = "confirmed   " + hour_text(confirmation_time(r));
+    const bool delayed = confirmation_time(r) - r.facts.confirmed >= std::chrono::minutes(1);
+    return delayed ? requested + confirmed + "\n" : confirmed + admin;
+  }
+  std::string text =
+      "because " + r.unconfirmed->reason + ". Other nodes may still return the lines.";
+  if (!r.unconfirmed->lacking.empty()) {
+    text += " The erasure is not known to have reached " + join_with(r.unconfirmed->lacking, ", ") +
+            ".";
+  }
+  return requested + wrapped(printable(text), "unconfirmed ");
+}
+
 std::string question_of_receipt(const api::erase_receipt& r) {
   if (!r.question.empty()) return printable(r.question);
   return r.question_deleted ? "(deleted)"
@@ -235,8 +258,9 @@ std::string erase_list_screen(const std::vector<api::erase_receipt>& all) {
     if (r.stopped) state += "; it was stopped";
     if (r.other_reading) state += "; it no longer erases new matches, so run the erasure again";
     if (!r.facts.found.cases.empty()) state += "; a case may still hold some of the lines";
-    rows.push_back({format(r.facts.id), hour_text(r.facts.confirmed), printable(r.facts.who),
-                    with_commas(r.lines),
+    rows.push_back({format(r.facts.id),
+                    r.unconfirmed ? "unconfirmed" : hour_text(confirmation_time(r)),
+                    printable(r.facts.who), with_commas(r.lines),
                     excerpt(question_of_receipt(r), listed_question_bytes_max), std::move(state)});
   }
   return columns(rows) +
@@ -250,7 +274,7 @@ std::string erase_receipt_screen(const api::erase_receipt& r) {
   std::string lines = with_commas(r.lines);
   if (r.late_lines > 0) lines += ", of which " + with_commas(r.late_lines) + " arrived late";
   std::string out = "erasure     " + format(facts.id) + "\n";
-  out += "confirmed   " + hour_text(facts.confirmed) + " by " + printable(facts.who) + "\n";
+  out += confirmation_rows(r);
   out += "question    " + question_of_receipt(r) + "\n";
   out += "range       " + from + " until " + time_of_id(facts.to) + "\n";
   out += "lines       " + lines + "\n";

@@ -54,7 +54,7 @@ void forget_hosts(erasure_findings& found);
 struct erasure_facts {
   ulid id;
   std::string who;
-  wall_time confirmed;
+  wall_time confirmed;  // When the admin confirmed the preview. See erasure::confirmed_at().
   ulid from;  // The query's range is [from, to].
   ulid to;
   erasure_findings found;
@@ -81,7 +81,7 @@ struct erasure {
   // time and the query are deleted once all earlier lines have been searched (rule E13).
   std::optional<wall_time> stopped;
   // For a whole-topic erasure, the number of late lines that each node has discarded, keyed by node
-  // ID. Each node increments only its own count.
+  // ID. Each node increments only its own count. See also add_confirmation().
   std::map<std::string, std::uint64_t> discarded;
 
   // Returns true if the erasure covers whole topics for a time range ("closed ranges", rule E18).
@@ -92,6 +92,11 @@ struct erasure {
   std::uint64_t lines() const;
   // A finished erasure becomes unfinished again when late lines are added to its list.
   bool finished() const { return end && end->records >= list->size(); }
+  // Returns when a node first found that enough stores had saved the erasure (rule E20).
+  std::optional<wall_time> confirmed_at() const;
+  // Records that time as a key of `discarded` with a count of zero. Older versions keep, merge and
+  // hash those keys, whereas they would drop a new field and then fetch the erasure endlessly.
+  void add_confirmation(wall_time time);
   // Hashes all mutable state. Two copies with the same hash do not need to be merged.
   hash128 state() const;
 };

@@ -63,8 +63,15 @@ constexpr json_struct place_receipt_json([](auto& f, auto& p) {
   f.optional("obstacles", p.obstacles);
 });
 
+constexpr json_struct erase_shortfall_json([](auto& f, auto& s) {
+  f("reason", s.reason);
+  f("lacking", s.lacking);
+});
+
 constexpr json_struct erase_receipt_json([](auto& f, auto& r) {
   erasure_facts_json.fields(f, r.facts);
+  f.added("confirmed_at", r.confirmed_at);
+  f.optional("unconfirmed", r.unconfirmed, erase_shortfall_json);
   f("question", r.question);
   f("question_deleted", r.question_deleted);
   f("lines", r.lines);

@@ -9,12 +9,14 @@
 //   POST /-/erase?id=ULID[&allow-partial=1]
 //     Confirms a preview on the node that made it, and is safe to repeat. The erasure gets the
 //     preview's ID. Returns an erase_confirmation, 404 for an unknown preview, 409 if the search
-//     was partial or a node is too old, or 504 if too few disks have the erasure yet (rule E4).
+//     was partial or a node is too old, or 504 if the erasure is in effect but too few nodes have
+//     saved it for it to be confirmed (rules E4 and E20).
 //   POST /-/erase/end?id=ULID
 //     Stops an erasure from matching new lines. Its query is deleted once all disks have been
 //     searched with it. A closed range that extends into the future is shortened to the present.
 //     Returns an erase_confirmation, 404 for an unknown erasure, 409 if a node is too old or the
-//     closed range cannot be shortened, or 504 if too few disks have the change yet.
+//     closed range cannot be shortened, or 504 if too few disks have the change yet or the erasure
+//     itself is not confirmed.
 //   GET /-/erase[?id=ULID]
 //     Returns {"erasures":[erase_receipt, ...]}, oldest first. Without `id`, the receipts omit the
 //     counts by day and the disks that are already clean.
@@ -61,10 +63,13 @@ struct erase_preview {
   std::vector<std::string> closed;  // Topics whose whole time range would be erased (rule E18).
 };
 
+// The error_cause of a 504 response about an erasure that is in effect but not confirmed.
+inline constexpr const char* erasure_unconfirmed_cause = "erasure_unconfirmed";
+
 struct erase_confirmation {
   ulid id;
   std::uint64_t lines = 0;
-  std::vector<std::string> untold;  // Nodes that appear to be running but did not respond.
+  std::vector<std::string> untold;  // Nodes that are down or did not respond.
   bool stopped = false;   // True if the erasure matches no new lines but still has its query.
   bool reopened = false;  // True if the end of a closed range (rule E18) was moved back to now.
 };
@@ -91,8 +96,17 @@ struct place_receipt {
   bool gone() const { return state == erase_gone; }
 };
 
+// Explains why an erasure is not confirmed yet (rules E4 and E20).
+struct erase_shortfall {
+  std::string reason;                // A clause that can follow "because".
+  std::vector<std::string> lacking;  // The nodes that are not known to have the erasure.
+};
+
 struct erase_receipt {
   erasure_facts facts;
+  // Exactly one of these two fields is set, unless the receipt comes from an older node.
+  std::optional<wall_time> confirmed_at;
+  std::optional<erase_shortfall> unconfirmed;
   std::string question;  // The query as flags. Empty if it was deleted or this node never had it.
   bool question_deleted = false;
   std::vector<std::string> closed;  // Topics whose whole time range is erased (rule E18).

@@ -84,15 +84,14 @@ struct exchanged_file::spreading {
   std::set<ulid> older;  // Nodes whose responses showed that they are too old for this exchange.
 };
 
-env::awaitable<result<std::vector<ulid>>> exchanged_file::spread(const spread_rules& rules) {
+env::awaitable<exchanged_file::spread_outcome> exchanged_file::spread(const spread_rules& rules) {
   const boot_time until = env_.clock.boot() + rules.patience;
   const auto is_alive = [](const cluster::member& m) { return m.state == cluster::state::alive; };
   spreading what(env_.loop, rules);
   env::task_group telling(env_.loop);
-  std::vector<cluster::member> left;
   std::size_t wanted = 0;
   while (true) {
-    left = rules.peers();
+    std::vector<cluster::member> left = rules.peers();
     env_.random.shuffle(left);
     std::erase_if(left, [&](const cluster::member& m) {
       return !(rules.to_all || is_alive(m)) || what.older.contains(m.id);
@@ -103,7 +102,8 @@ env::awaitable<result<std::vector<ulid>>> exchanged_file::spread(const spread_ru
     const bool in_one_site = rules.in_other_site &&
                              std::ranges::none_of(what.have, rules.in_other_site) &&
                              std::ranges::any_of(left, rules.in_other_site, &cluster::member::id);
-    const bool done = rules.to_all ? left.empty() : what.have.size() >= wanted && !in_one_site;
+    const bool pushed = rules.to_all ? left.empty() : what.have.size() >= wanted && !in_one_site;
+    const bool done = pushed && (!rules.suffices || rules.suffices(what.have));
     const bool stopped = co_await env::is_cancelled();
     if (done || stopped || env_.clock.boot() >= until) break;
     for (const cluster::member& m : left) {
@@ -115,17 +115,17 @@ env::awaitable<result<std::vector<ulid>>> exchanged_file::spread(const spread_ru
   }
   telling.stop();
   co_await telling.join();
+  spread_outcome outcome;
   if (what.have.size() < wanted) {
-    co_return fail(errc::timeout, "the change has so far been saved on only " +
-                                      std::to_string(what.have.size() + 1) + " of " +
-                                      std::to_string(wanted + 1) +
-                                      " required nodes, but it may still take effect. Check "
-                                      "whether it has before you try again");
+    outcome.enough_disks =
+        fail(errc::timeout, "the change has so far been saved on only " +
+                                std::to_string(what.have.size() + 1) + " of " +
+                                std::to_string(wanted + 1) +
+                                " required nodes, but it may still take effect. Check whether it "
+                                "has before you try again");
   }
-  std::vector<ulid> untold;
-  untold.reserve(left.size());
-  for (const cluster::member& m : left) untold.push_back(m.id);
-  co_return untold;
+  outcome.saved = std::move(what.have);
+  co_return outcome;
 }
 
 env::awaitable<void> exchanged_file::spread_to(ulid peer, std::string api, spreading& what) {

@@ -83,10 +83,16 @@ class exchanged_file {
     duration pause_after_failure{};
     // If a peer in another site is up, at least one such peer must confirm the change.
     std::function<bool(const ulid&)> in_other_site;
+    // If set, spreading continues until this accepts the peers that have saved the change.
+    std::function<bool(const std::set<ulid>&)> suffices;
+  };
+  struct spread_outcome {
+    std::set<ulid> saved;   // The peers that have saved the data.
+    result<> enough_disks;  // Fails with `timeout` if too few nodes have saved it.
   };
   // Pushes this node's data until it is on disk on three nodes, or on all live nodes if there are
-  // fewer. Returns the peers that may not have the data yet, or fails with `timeout`.
-  env::awaitable<result<std::vector<ulid>>> spread(const spread_rules& rules);
+  // fewer.
+  env::awaitable<spread_outcome> spread(const spread_rules& rules);
 
  private:
   struct spreading;  // Tracks the progress of one spread() call.

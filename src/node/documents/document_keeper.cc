@@ -329,8 +329,8 @@ env::awaitable<result<>> document_keeper::spread() {
   rules.peers = [this] { return others(); };
   rules.patience = spread_patience;
   rules.in_other_site = [this](const ulid& id) { return members_.in_other_site(id); };
-  CO_TRY(co_await file_.spread(rules));
-  co_return result<>{};
+  const exchanged_file::spread_outcome outcome = co_await file_.spread(rules);
+  co_return outcome.enough_disks;
 }
 
 }  // namespace oklog::node

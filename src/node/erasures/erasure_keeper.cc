@@ -31,6 +31,15 @@ std::vector<ulid> differing_erasures(const erasure_index& theirs, const erasure_
   return ids;
 }
 
+exchanged_file::spread_rules erasure_spread_rules(duration patience) {
+  exchanged_file::spread_rules rules;
+  rules.patience = patience;
+  rules.to_all = true;
+  rules.pushes_at_once = erasure_pushes_at_once;
+  rules.pause_after_failure = erasure_push_pause;
+  return rules;
+}
+
 }  // namespace
 
 erasure_keeper::erasure_keeper(env::environment env, membership& members,
@@ -292,14 +301,22 @@ void erasure_keeper::report_failure(const ulid& peer, const std::string& /*api*/
                 {{"node", format(peer)}, {"err", why.what}});
 }
 
-env::awaitable<result<std::vector<ulid>>> erasure_keeper::spread(duration patience) {
-  exchanged_file::spread_rules rules;
+env::awaitable<exchanged_file::spread_outcome> erasure_keeper::spread(
+    duration patience, std::function<bool(const std::set<ulid>&)> suffices) {
+  exchanged_file::spread_rules rules = erasure_spread_rules(patience);
   rules.peers = [this] { return peers(); };
-  rules.patience = patience;
-  rules.to_all = true;
-  rules.pushes_at_once = erasure_pushes_at_once;
-  rules.pause_after_failure = erasure_push_pause;
+  rules.suffices = std::move(suffices);
   co_return co_await file_.spread(rules);
+}
+
+env::awaitable<void> erasure_keeper::spread_to(std::set<ulid> nodes, duration patience) {
+  exchanged_file::spread_rules rules = erasure_spread_rules(patience);
+  rules.peers = [this, &nodes] {
+    std::vector<cluster::member> chosen = peers();
+    std::erase_if(chosen, [&nodes](const cluster::member& m) { return !nodes.contains(m.id); });
+    return chosen;
+  };
+  (void)co_await file_.spread(rules);
 }
 
 }  // namespace oklog::node

@@ -5,6 +5,7 @@
 // Use only on the event loop thread.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -47,9 +48,12 @@ class erasure_keeper final : public erasure_source,
   const std::map<ulid, erasure_ptr>& all() const { return kept_->all(); }
   // Merges new or updated erasures (rule E3). On success, they are on disk and in effect.
   env::awaitable<result<>> merge(std::vector<erasure> more);
-  // Pushes the erasures to all live nodes, and returns the nodes that have not confirmed within
-  // `patience`. Fails with `timeout` if too few nodes have saved them (rule E4).
-  env::awaitable<result<std::vector<ulid>>> spread(duration patience);
+  // Pushes the erasures to all live nodes, and to nodes that return, until `suffices` accepts the
+  // peers that have saved them. Gives up after `patience`.
+  env::awaitable<exchanged_file::spread_outcome> spread(
+      duration patience, std::function<bool(const std::set<ulid>&)> suffices);
+  // Pushes the erasures only to the given nodes. Gives up after `patience`.
+  env::awaitable<void> spread_to(std::set<ulid> nodes, duration patience);
   // Returns the damaged erasure files that have not yet been replaced from another node.
   std::vector<std::string> damaged_files() const;
 

@@ -185,6 +185,7 @@ export const noticesZh: Record<string, string> = {
   bucket_adopted_cluster_runs: "集群 {id} 已被接管，但仍在写入存储桶；请停止其节点，或删除 {key} 以撤销接管",
   bucket_week_failing: "自 {from} 起一周的索引无法生成：{reason}。日志没有丢失，但搜索会更慢；稍后重试",
   bucket_has_other_clusters: "存储桶中还有 {n} 个其他集群（{ids}）的日志，此集群不会读取或删除；如需接替其中之一，请运行 `oklog bucket adopt ID`",
+  erasure_unconfirmed: "擦除 {id} 尚未确认：保存它的节点太少，其他节点仍可能返回被擦除的日志；请启动或重新连接 `oklog erase list {id}` 列出的节点",
   erasure_overdue: "擦除 {id} 超过一小时仍未完成，正在等待 {places}；请查看 `oklog erase list {id}`",
   erasure_ahead: "擦除 {id} 的范围延伸到未来，{until} 之前新写入的匹配日志也会被擦除；请检查时钟，并查看 `oklog erase list {id}`",
   erasure_full: "擦除 {id} 的清单已达上限，之后迟到的匹配日志会被保留；请查看 `oklog erase list {id}`",

@@ -26,6 +26,8 @@ bool has_size_without_hosts(erasure e, std::uint64_t bytes) {
   if (fits()) return true;
   e.end.reset();
   e.question_deleted = false;
+  if (fits()) return true;
+  e.discarded.clear();  // The list may have been uploaded before the erasure was confirmed.
   return fits();
 }
 

@@ -26,9 +26,12 @@ erase_feature::erase_feature(const node_core& core, const bucket_feature& bucket
                core.in != nullptr ? &core.in->log() : nullptr) {
   core.erasures.add_place(stopped_);
   if (core.store != nullptr) {
+    confirmer_ = std::make_unique<erasure_confirmer>(
+        core.common_time.clock, core.members, core.store->roster(), core.formats, core.erasures);
     make_receipts(bucket, cases);
-    const erasure_maker::parts making{core.erasures, core.formats, core.queries, core.documents,
-                                      core.auth,     *receipts_,   *core.store,  core.env.clock};
+    const erasure_maker::parts making{core.erasures,  core.formats, core.queries,
+                                      core.documents, core.auth,    *confirmer_,
+                                      *receipts_,     *core.store,  core.env.clock};
     maker_ = std::make_unique<erasure_maker>(core.common_time, making);
     watch_ = std::make_unique<erasure_watch>(core.common_time, core.erasures, *receipts_,
                                              *core.store, core.registry);
@@ -43,8 +46,8 @@ erase_feature::erase_feature(const node_core& core, const bucket_feature& bucket
 
 void erase_feature::make_receipts(const bucket_feature& bucket, cases_feature* cases) {
   receipts_ = std::make_unique<erasure_receipts>(core_.common_time, core_.members,
-                                                 core_.store->roster(), core_.erasures, core_.lists,
-                                                 core_.settings.st.bucket.on());
+                                                 core_.store->roster(), core_.erasures, *confirmer_,
+                                                 core_.lists, core_.settings.st.bucket.on());
   receipts_->on_other_clusters([&bucket] {
     const auto known = bucket.contents();
     return known ? known->strangers() : std::vector<ulid>();

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "features/erase/node/closed_range_counter.h"
+#include "features/erase/node/erasure_confirmer.h"
 #include "features/erase/node/erasure_maker.h"
 #include "features/erase/node/erasure_receipts.h"
 #include "features/erase/node/erasure_watch.h"
@@ -36,7 +37,9 @@ class erase_feature final : public feature {
   env::awaitable<void> look();
 
   const node_core& core_;
-  std::unique_ptr<erasure_receipts> receipts_;  // This and the next three are null without a store.
+  // The next five members are null without a store.
+  std::unique_ptr<erasure_confirmer> confirmer_;
+  std::unique_ptr<erasure_receipts> receipts_;
   std::unique_ptr<erasure_maker> maker_;
   std::unique_ptr<erasure_watch> watch_;
   std::unique_ptr<segment_eraser> eraser_;

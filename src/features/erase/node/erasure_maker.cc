@@ -7,6 +7,7 @@
 #include "node/documents/document_keeper.h"
 #include "node/query/query_services.h"
 #include "node/store/storer.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/env/task_group.h"
 #include "oklog/erasure/erasure_reading.h"
 #include "oklog/query/lists/inline_list.h"
@@ -21,6 +22,8 @@ constexpr duration since_preview_patience = std::chrono::seconds(3);
 // This is long enough for gossip to detect a node that has just failed. Long lists get more time.
 constexpr duration erase_spread_patience = std::chrono::seconds(8);
 constexpr duration erase_spread_per_record = std::chrono::microseconds(50);
+// Limits the wait for other nodes to save the time of a confirmation, which they also fetch later.
+constexpr duration confirmation_spread_patience = std::chrono::seconds(2);
 // Limits the total size of the queries' -list files, because every node keeps them in memory.
 constexpr std::size_t question_lists_bytes_max = 32 * inline_list_bytes_max;
 
@@ -362,7 +365,7 @@ env::awaitable<result<api::erase_confirmation>> erasure_maker::confirm(const htt
     if (!written) co_return written.error();
     previews_.remove(id);
   }
-  co_return co_await tell_all(id);
+  co_return co_await tell_all(id, false);
 }
 
 // Checks that all nodes support stopping an erasure (rule K30).
@@ -432,23 +435,55 @@ env::awaitable<result<api::erase_confirmation>> erasure_maker::end(const http::r
     env_.log.info(what, {{"erasure", format(id)}, {"by", name_of(by)}});
     audit(by, "erasure " + format(id) + ": ended");
   }
-  CO_TRY_LET(api::erase_confirmation done, co_await tell_all(id));
+  CO_TRY_LET(api::erase_confirmation done, co_await tell_all(id, true));
   done.stopped = of_.keeper.written()->find(id)->stopped.has_value();
   done.reopened = known->closes_topics();
   co_return std::move(done);
 }
 
-env::awaitable<result<api::erase_confirmation>> erasure_maker::tell_all(ulid id) {
-  api::erase_confirmation done;
-  done.id = id;
+// `peers` holds the other nodes that have saved the erasure.
+error erasure_maker::unconfirmed_error(const ulid& id, const erasure_quorum& quorum,
+                                       const std::set<ulid>& peers, bool ending) const {
+  std::vector<ulid> saved(peers.begin(), peers.end());
+  saved.push_back(of_.keeper.node());
+  std::string text = "erasure " + format(id) + (ending ? " has been ended, but it" : "") +
+                     " is not confirmed yet, because " + quorum.shortfall +
+                     ". The lines are already erased on " +
+                     first_names(of_.receipts.names_of(saved)) +
+                     ", but other nodes may still return them. ";
+  if (!quorum.lacking.empty()) {
+    text += "The erasure has not reached " + first_names(of_.receipts.names_of(quorum.lacking)) +
+            ". ";
+  }
+  text += "It stays in effect, and will spread to the other nodes as soon as they can save it";
+  return with_cause(fail(errc::timeout, std::move(text)), {api::erasure_unconfirmed_cause});
+}
+
+// Sends a new or ended erasure to all nodes. Fails unless the erasure is then confirmed.
+env::awaitable<result<api::erase_confirmation>> erasure_maker::tell_all(ulid id, bool ending) {
   const erasure_ptr e = of_.keeper.written()->find(id);
-  done.lines = e->lines();
   const duration patience =
       erase_spread_patience + erase_spread_per_record * static_cast<std::int64_t>(e->list->size());
-  const auto untold = co_await of_.keeper.spread(patience);
-  if (!untold) co_return with_context("erasure " + format(id), untold.error());
-  done.untold.reserve(untold->size());
-  for (const ulid& node : *untold) done.untold.push_back(of_.receipts.name_of(node));
+  const auto is_confirmed = [this, id](const std::set<ulid>& peers) {
+    return erasure_confirmer::is_confirmed(*of_.keeper.written()->find(id)) ||
+           of_.confirmer.quorum_of(peers).reached();
+  };
+  const exchanged_file::spread_outcome outcome = co_await of_.keeper.spread(patience, is_confirmed);
+  const erasure_quorum quorum = of_.confirmer.quorum_of(outcome.saved);
+  if (!is_confirmed(outcome.saved)) co_return unconfirmed_error(id, quorum, outcome.saved, ending);
+  if (ending && !outcome.enough_disks) {
+    co_return with_context("erasure " + format(id), outcome.enough_disks.error());
+  }
+  if (!erasure_confirmer::is_confirmed(*e)) {
+    // Share the time now, so that the other receipts agree even if this node fails immediately.
+    std::vector<ulid> ids(1, id);
+    co_await of_.confirmer.record(std::move(ids));
+    co_await of_.keeper.spread_to(outcome.saved, confirmation_spread_patience);
+  }
+  api::erase_confirmation done;
+  done.id = id;
+  done.lines = e->lines();
+  done.untold = of_.receipts.names_of(quorum.lacking);
   co_return done;
 }
 

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "features/erase/erase_api.h"
+#include "features/erase/node/erasure_confirmer.h"
 #include "features/erase/node/erasure_previews.h"
 #include "features/erase/node/erasure_receipts.h"
 #include "oklog/cluster/abilities.h"
@@ -28,6 +29,7 @@ class erasure_maker final : public api::erase_service {
     query_services& queries;
     const document_keeper& documents;
     authorizer& access;
+    erasure_confirmer& confirmer;
     const erasure_receipts& receipts;
     storer& store;
     const env::clock& own_clock;  // The node's clock, without the cluster's correction.
@@ -61,7 +63,9 @@ class erasure_maker final : public api::erase_service {
   result<> check_members_can_stop() const;
   env::awaitable<result<erasure>> stop(erasure e) const;
   env::awaitable<result<erasure>> reopen(erasure e) const;
-  env::awaitable<result<api::erase_confirmation>> tell_all(ulid id);
+  env::awaitable<result<api::erase_confirmation>> tell_all(ulid id, bool ending);
+  error unconfirmed_error(const ulid& id, const erasure_quorum& quorum, const std::set<ulid>& peers,
+                          bool ending) const;
   std::string name_of(const http::request& by) const;
   void audit(const http::request& by, const std::string& what);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "features/erase/node/erasure_confirmer.h"
 #include "node/cluster/ask_members.h"
 #include "node/cluster/roster_keeper.h"
 #include "node/lists/list_shelf.h"
@@ -41,14 +42,6 @@ void add_view_of_bucket(std::optional<api::place_receipt>& bucket, const api::pl
   bucket->state = state_by_files(*bucket);
 }
 
-std::string first_names(const std::vector<std::string>& names, std::uint64_t more = 0) {
-  const std::size_t shown = std::min(names.size(), receipt_names_max);
-  std::string text;
-  for (std::size_t i = 0; i < shown; ++i) text.append(i == 0 ? "" : ", ").append(names[i]);
-  more += names.size() - shown;
-  return more == 0 ? text : text + " and " + std::to_string(more) + " more";
-}
-
 api::erasure_on_node remains_in(const std::vector<const erasure_place*>& places,
                                 const erasure_in_force& e) {
   api::erasure_on_node here;
@@ -68,6 +61,14 @@ api::erasure_on_node remains_in(const std::vector<const erasure_place*>& places,
 }
 
 }  // namespace
+
+std::string first_names(const std::vector<std::string>& names, std::uint64_t more) {
+  const std::size_t shown = std::min(names.size(), receipt_names_max);
+  std::string text;
+  for (std::size_t i = 0; i < shown; ++i) text.append(i == 0 ? "" : ", ").append(names[i]);
+  more += names.size() - shown;
+  return more == 0 ? text : text + " and " + std::to_string(more) + " more";
+}
 
 api::node_remains remains_here(const erasure_keeper& keeper, const list_shelf* lists,
                                const std::vector<ulid>& ids) {
@@ -97,6 +98,14 @@ std::string erasure_receipts::name_of(const ulid& node) const {
     api = roster_.roster().ingesters().at(node).api;
   }
   return api.empty() ? format(node) : api;
+}
+
+std::vector<std::string> erasure_receipts::names_of(const std::vector<ulid>& nodes) const {
+  std::vector<std::string> names;
+  names.reserve(nodes.size());
+  for (const ulid& node : nodes) names.push_back(name_of(node));
+  std::ranges::sort(names);
+  return names;
 }
 
 std::optional<wall_time> erasure_receipts::away_since(const ulid& node) const {
@@ -191,10 +200,29 @@ std::string erasure_receipts::about_lists(const ulid& id, const std::vector<node
          "unless an alert or an output needs it";
 }
 
+std::set<ulid> erasure_receipts::nodes_with(const ulid& id, const std::vector<node_report>& nodes) {
+  std::set<ulid> saved;
+  for (const node_report& n : nodes) {
+    if (n.said.contains(id)) saved.insert(n.place.node);
+  }
+  return saved;
+}
+
+void erasure_receipts::add_confirmation(const erasure& e, const std::vector<node_report>& nodes,
+                                        api::erase_receipt& receipt) const {
+  const erasure_quorum quorum = confirmer_.quorum_of(nodes_with(e.facts.id, nodes));
+  if (erasure_confirmer::is_confirmed(e) || quorum.reached()) {
+    receipt.confirmed_at = e.confirmed_at().value_or(e.facts.confirmed);
+  } else {
+    receipt.unconfirmed = api::erase_shortfall{quorum.shortfall, names_of(quorum.lacking)};
+  }
+}
+
 api::erase_receipt erasure_receipts::receipt_of(const erasure& e,
                                                 const std::vector<node_report>& nodes) const {
   api::erase_receipt r;
   r.facts = e.facts;
+  add_confirmation(e, nodes, r);
   if (e.question.empty()) forget_hosts(r.facts.found);  // Old nodes may still send hosts.
   r.closed = e.closed_topics();
   parameters question = e.question;
@@ -254,6 +282,13 @@ env::awaitable<std::vector<api::erase_receipt>> erasure_receipts::gather(
   std::vector<api::erase_receipt> receipts;
   if (ids.empty()) co_return receipts;
   const std::vector<node_report> nodes = co_await ask_nodes(ids);
+  std::vector<ulid> confirmed;
+  for (const ulid& id : ids) {
+    const erasure_ptr e = keeper_.written()->find(id);
+    if (!e || erasure_confirmer::is_confirmed(*e)) continue;
+    if (confirmer_.quorum_of(nodes_with(id, nodes)).reached()) confirmed.push_back(id);
+  }
+  co_await confirmer_.record(std::move(confirmed));
   for (const ulid& id : ids) {
     const erasure_ptr e = keeper_.written()->find(id);
     if (e) receipts.push_back(receipt_of(*e, nodes));

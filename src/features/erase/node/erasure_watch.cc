@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "features/erase/node/erasure_confirmer.h"
 #include "node/notices.h"
 #include "node/store/storer.h"
 #include "oklog/erasure/erasure_reading.h"
@@ -66,6 +67,9 @@ env::awaitable<void> erasure_watch::look() {
   if (!unfinished_.empty() && env_.clock.boot() >= next_round_) {
     co_await note_ends();
     pause_ = std::min(pause_ + erasure_round_pause_step, erasure_round_pause_max);
+    // Do not slow down while a confirmation is pending, because its time appears in the receipt.
+    const auto is_unconfirmed = [](const auto& entry) { return entry.second.unconfirmed; };
+    if (std::ranges::any_of(unfinished_, is_unconfirmed)) pause_ = duration::zero();
     next_round_ = env_.clock.boot() + pause_;
     list_unfinished();
   }
@@ -104,6 +108,7 @@ env::awaitable<void> erasure_watch::note_ends() {
   std::vector<erasure> ended;
   for (const api::erase_receipt& r : receipts) {
     unfinished_[r.facts.id].waits_for = places_waited_for(r);
+    unfinished_[r.facts.id].unconfirmed = r.unconfirmed.has_value();
     const bool ends = r.gone && !r.end;
     // With -once, the query can be deleted before the bucket is clean, which needs only the list.
     const bool once_asked =
@@ -151,6 +156,10 @@ std::vector<api::notice> erasure_watch::attention() const {
     if (all.size() < erasure_notices_max) all.push_back(std::move(n));
   };
   const auto kept = keeper_.written();
+  for (const auto& [id, state] : unfinished_) {
+    if (!state.unconfirmed || erasure_confirmer::is_confirmed(*kept->find(id))) continue;
+    add(make_notice("erasure_unconfirmed", {{"id", format(id)}}));
+  }
   for (const auto& [id, e] : kept->all()) {
     if (!takes_new_lines(*e, env_.clock.now())) continue;
     const wall_time until = from_unix_ms(static_cast<std::int64_t>(e->facts.to.ms()));

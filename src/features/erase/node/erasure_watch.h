@@ -1,5 +1,6 @@
 // Monitors the erasures on a store. It records when an erasure finishes, warns if that takes too
-// long, and deletes queries that are no longer needed (rule E13). Loop thread only.
+// long or the erasure is not confirmed, and deletes queries that are no longer needed (rule E13).
+// Loop thread only.
 #pragma once
 
 #include <map>
@@ -35,6 +36,7 @@ class erasure_watch {
     wall_time since;
     std::string waits_for;  // Names the disks and bucket that are not clean. Empty before polling.
     bool stopped = false;
+    bool unconfirmed = false;  // True if the last receipt showed that the erasure is not confirmed.
   };
 
   void list_unfinished();
