@@ -109,6 +109,7 @@ constexpr json_struct store_status_json([](auto& f, auto& s) {
   f("known_partitions", s.known_partitions);
   f("under_replicated", s.under_replicated);
   f("oldest_under_replicated", s.oldest_under_replicated);
+  f.optional("verifying", s.verifying);
   f("draining", s.draining);
   f.optional("case_files", s.case_files);
   f("lines_a_second", s.lines_a_second);

@@ -31,6 +31,7 @@ constexpr auto summary_reasons = std::to_array<summary_reason>({
     {"keep_", "there is a problem with retention"},
     {"case_", "a case is missing replicas"},
     {"repairing replicated _copies", "some data is under-replicated"},
+    {"verifying_replicas", "replicas are being verified"},
     {"disk trash buffer_time topic_grew topic_largest _room", "disk space is running out"},
     {"size_", "the size limit is deleting lines early"},
     {"write_failing", "a disk cannot be written to"},
@@ -109,6 +110,7 @@ bool is_within_one_site(const node_reports& all) {
 
 void count_replicas(const node_reports& all, const coverage_gaps& missing, status_verdict& v) {
   std::set<std::string> absent;
+  std::uint64_t unverified = 0;
   for (const coverage_gap& gap : missing) {
     if (gap.role == "store") absent.insert(gap.node);
   }
@@ -120,15 +122,20 @@ void count_replicas(const node_reports& all, const coverage_gaps& missing, statu
     v.partitions = std::max({v.partitions, s.known_partitions, s.partitions});
     v.replicas = std::max<std::uint64_t>(v.replicas, s.lone ? 1 : s.factor_in_force);
     // Older versions count all partitions of a single store as under-replicated.
-    if (!s.lone) v.under_replicated = std::max(v.under_replicated, s.under_replicated);
+    if (s.lone) continue;
+    std::uint64_t& most = s.verifying ? unverified : v.under_replicated;
+    most = std::max(most, s.under_replicated);
   }
+  // One store's report of missing replicas takes precedence over the others' verification.
+  v.verifying = v.under_replicated == 0 && unverified > 0;
+  if (v.verifying) v.under_replicated = unverified;
   v.missing_stores = absent.size();
   v.may_lack_all_replicas = v.coverage == "partial" && !absent.empty() &&
                             absent.size() >= v.replicas && !is_within_one_site(all);
 }
 
 bool is_about_replica_count(const notice& n) {
-  return n.code == "repairing" || n.code == "under_replicated";
+  return n.code == "repairing" || n.code == "under_replicated" || n.code == "verifying_replicas";
 }
 
 // Returns the name of the value in which each node lists only what it has seen itself, or "".
@@ -187,6 +194,7 @@ std::vector<notice> merged_notices(const node_reports& all, const status_verdict
     for (notice n : (*all[i].status).*list) {
       // During repair, stores count under-replicated partitions differently, so show the maximum.
       if (is_about_replica_count(n)) {
+        if ((n.code == "verifying_replicas") != v.verifying) continue;
         if (counted || std::to_string(v.under_replicated) != value_in(n, "n")) continue;
         counted = true;
       }
@@ -473,6 +481,7 @@ ordered_json verdict_json(const status_verdict& v) {
   // Report no count if the running stores have no partitions, because missing stores may have some.
   const bool counted = v.replicas > 0 && (v.partitions > 0 || v.missing_stores == 0);
   j["under_replicated"] = counted ? ordered_json(v.under_replicated) : ordered_json();
+  if (v.verifying) j["verifying"] = true;
   j["problems"] = sentences_of(v);
   for (const char* key : {"problem_codes", "notes", "note_codes", "losses"}) {
     j[key] = ordered_json::array();

@@ -108,6 +108,9 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "{n} {n|partition is|partitions are} under-replicated, going back to {oldest}. The cluster "
      "replaces missing replicas automatically. If a store is down, this starts after "
      "-store.repair-after (10 minutes by default)"},
+    {"verifying_replicas",
+     "the stores are verifying replicas of {n} {n|partition|partitions}, because a store has just "
+     "started or reconnected. This usually takes a few seconds. Wait before you stop another node"},
     {"factors_differ",
      "the stores have different replication factors ({factors}), so the largest one applies. Use "
      "the same -store.segment-replication-factor on all stores"},

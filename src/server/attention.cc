@@ -40,7 +40,9 @@ void add_damage(const api::node_status& of, notice_list& out) {
 
 void add_store(const api::node_status& of, notice_list& out) {
   const api::store_status& s = *of.store;
-  if (!s.lone && s.oldest_under_replicated) {
+  if (!s.lone && s.verifying) {
+    add_counted(out, "verifying_replicas", s.under_replicated);
+  } else if (!s.lone && s.oldest_under_replicated) {
     add_counted(out, s.consuming ? notice_code("repairing") : notice_code("under_replicated"),
                 s.under_replicated, {{"oldest", format_rfc3339(*s.oldest_under_replicated)}});
   }

@@ -47,7 +47,7 @@ void add_site_verdict(const stores_by_site& sites, const cluster::roster& known,
   std::string all;
   std::string away;
   std::string needed;
-  bool proved = s.store->under_replicated == 0;
+  bool proved = s.store->under_replicated == 0 || s.store->verifying;
   bool even = true;
   for (const auto& [site, stores] : sites) {
     add_to_list(all, site + ": " + std::to_string(stores.size()));

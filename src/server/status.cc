@@ -146,6 +146,7 @@ api::store_status status_reporter::store_now() const {
   if (of_.repair != nullptr) {
     s.known_partitions = of_.repair->partitions();
     s.under_replicated = of_.repair->under_replicated().size();
+    s.verifying = of_.repair->verifying();
     if (s.under_replicated > 0) {
       s.oldest_under_replicated = begin_of(of_.repair->under_replicated().begin()->window);
     }

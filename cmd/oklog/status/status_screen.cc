@@ -138,9 +138,10 @@ std::string replication_text(const totals& t, const api::status_verdict& v) {
   if (t.later_factor == 2) return out + " (2 after you add a second node)";
   if (t.later_factor > 2) return out + " (" + later + " once there are " + later + " stores)";
   if (v.under_replicated == 0) return out;
-  return out + " (" + with_commas(v.under_replicated) + " of " +
-         with_noun(std::max(v.partitions, v.under_replicated), "partition") +
-         (v.under_replicated == 1 ? " has fewer)" : " have fewer)");
+  const std::string share = with_commas(v.under_replicated) + " of " +
+                            with_noun(std::max(v.partitions, v.under_replicated), "partition");
+  if (v.verifying) return out + " (verifying " + share + ")";
+  return out + " (" + share + (v.under_replicated == 1 ? " has fewer)" : " have fewer)");
 }
 
 std::string totals_text(const node_statuses& nodes, const api::status_verdict& v) {

@@ -87,6 +87,7 @@ struct store_status {
   std::uint64_t known_partitions = 0;  // of all stores
   std::uint64_t under_replicated = 0;
   std::optional<wall_time> oldest_under_replicated;
+  bool verifying = false;  // True if those partitions are only waiting to be verified.
   bool draining = false;
   std::uint64_t case_files = 0;  // of open cases, on this store
   double lines_a_second = 0;     // consumed in the last minute

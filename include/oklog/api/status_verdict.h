@@ -42,6 +42,7 @@ struct status_verdict {
   std::uint64_t replicas = 0;  // The replication factor in effect, or 0 if no store reports it.
   std::uint64_t partitions = 0;
   std::uint64_t under_replicated = 0;
+  bool verifying = false;                // True if those partitions only await verification.
   std::uint64_t missing_stores = 0;      // The number of stores with data that are unavailable.
   bool may_lack_all_replicas = false;    // True if some lines may exist only on missing stores.
   std::vector<status_problem> problems;  // The most urgent problem comes first.

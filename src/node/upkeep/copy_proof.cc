@@ -47,7 +47,6 @@ copy_proof::copy_proof(env::environment env, const store_options& options, store
       question_(env, options, log, members),
       changed_(env.clock.boot()) {}
 
-// Those that count and are not in service.
 std::set<cluster::store_life> copy_proof::away() const {
   std::set<ulid> there;
   for (const cluster::member& m : members_.all()) {

@@ -73,6 +73,8 @@ class copy_proof {
   // Where it is done: how many copies were found, in the roster.
   env::awaitable<void> announce();
 
+  // Returns the stores that count and are not in service.
+  std::set<cluster::store_life> away() const;
   // Since begin() a store that counts has gone away, or has found damage at a start.
   bool shaken() const;
   bool in_doubt() const;
@@ -88,7 +90,6 @@ class copy_proof {
   bool gone_unproved() const;
   bool may_count(const store_catalogue& held) const;
   bool in_other_site(const store_catalogue& held) const;
-  std::set<cluster::store_life> away() const;
   env::awaitable<bool> often_enough(partition where, const std::vector<store_view>& others);
   // `records`: those of the segment that are not listed.
   env::awaitable<bool> holds(const store_view& other, const segment_ptr& segment,

@@ -13,6 +13,9 @@ namespace {
 // Between passes while copies are missing here.
 constexpr duration hurried = std::chrono::seconds(2);
 constexpr duration plan_lasts = std::chrono::minutes(1);
+// Partitions that are not verified this long after a store's return are reported as having too few
+// replicas.
+constexpr duration verifying_lasts_max = std::chrono::minutes(1);
 constexpr duration gone_look_every = std::chrono::seconds(1);
 constexpr duration retry_pause = std::chrono::minutes(1);
 constexpr duration unsound_pause_max = std::chrono::minutes(10);
@@ -69,15 +72,42 @@ env::awaitable<void> repairer::run() {
 env::awaitable<void> repairer::watch() {
   proof_.begin(log_.catalogue(), stores_.factor(), stores_.homes_in_other_site());
   show();
+  away_ = proof_.away();
   while (true) {
     co_await members_.changed().wait();
     const bool stopped = co_await env::is_cancelled();
     if (stopped) break;
+    if (note_returns()) woken_.notify();
     if (!proof_.shaken()) continue;
     proof_.begin(log_.catalogue(), stores_.factor(), stores_.homes_in_other_site());
     show();
     woken_.notify();
   }
+}
+
+// Returns true if a store that was down is in service again, in which case a pass is due at once.
+bool repairer::note_returns() {
+  const std::set<cluster::store_life> was_away = std::exchange(away_, proof_.away());
+  const auto is_back = [this](const cluster::store_life& s) {
+    return members_.api_of_store(format(s.id)).has_value();
+  };
+  if (std::ranges::none_of(was_away, is_back)) return false;
+  returned_at_ = env_.clock.boot();
+  pass_due_ = true;
+  return true;
+}
+
+bool repairer::verifying() const {
+  return !lacking_.empty() && !lacks_replicas_ && proof_.away().empty() &&
+         env_.clock.boot() - returned_at_ < verifying_lasts_max;
+}
+
+bool repairer::has_heard_all(const repair_view& view) const {
+  return std::ranges::all_of(roster_.roster().counted(), [&](const cluster::store_entry* e) {
+    const std::string id = format(e->id);
+    const auto is_it = [&id](const store_view& s) { return s.held.store_id == id; };
+    return id == log_.store_id() || std::ranges::any_of(view.others, is_it);
+  });
 }
 
 env::awaitable<void> repairer::passes() {
@@ -92,11 +122,11 @@ env::awaitable<void> repairer::passes() {
 
 // Between passes; not once a store is held for gone, whose copies others have to make.
 env::awaitable<void> repairer::rest() {
-  const bool hurry = hurry_ || proof_.near();
+  const bool hurry = hurry_ || proof_.near() || verifying();
   const duration pause = hurry ? std::min(options_.repair_every, hurried) : options_.repair_every;
   const boot_time until = env_.clock.boot() + pause;
   bool woken = false;
-  while (!woken && !proof_.stale() && !proof_.shaken()) {
+  while (!woken && !pass_due_ && !proof_.stale() && !proof_.shaken()) {
     const duration left = until - env_.clock.boot();
     const bool stopped = co_await env::is_cancelled();
     if (stopped || left <= duration::zero()) co_return;
@@ -123,6 +153,7 @@ env::awaitable<void> repairer::tell_room() {
 }
 
 env::awaitable<void> repairer::pass() {
+  pass_due_ = false;
   co_await tell_room();
   proof_.begin(log_.catalogue(), stores_.factor(), stores_.homes_in_other_site());
   // What others say is looked at by a pass that had begun before they were asked, and no other.
@@ -183,6 +214,7 @@ env::awaitable<void> repairer::plan(repair_view& view) {
   recent_gaps_ = std::move(gaps);
   plan_ = co_await env::offload(env_.loop, [&view] { return plan_repair(view); });
   hurry_ = plan_.more_to_come;
+  if (has_heard_all(view)) lacks_replicas_ = plan_.lacks_replicas;
 }
 
 void repairer::show() {

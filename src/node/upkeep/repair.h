@@ -60,6 +60,9 @@ class repairer {
   const std::optional<store_share>& share() const { return plan_.share; }
   // Also those that may have lost copies since.
   const std::set<partition>& under_replicated() const { return lacking_; }
+  // Returns true if those partitions are only waiting to be verified after a store has started or
+  // returned. This requires that all stores are up and that no replica is known to be missing.
+  bool verifying() const;
   // What only stores hold that are away: answers lack it, until one of them is back.
   const out_of_reach& unreachable() const { return out_of_reach_; }
 
@@ -77,6 +80,8 @@ class repairer {
   env::awaitable<void> tell_room();
   // A store that goes away is noticed at once, also during a long pass.
   env::awaitable<void> watch();
+  bool note_returns();
+  bool has_heard_all(const repair_view& view) const;
   void show();
   env::awaitable<void> plan(repair_view& view);
   store_catalogue own_catalogue() const;
@@ -133,6 +138,10 @@ class repairer {
   repair_plan plan_;                                     // the last one
   std::map<partition, known_gaps::ranges> recent_gaps_;  // of the pass before
   std::set<partition> lacking_;
+  std::set<cluster::store_life> away_;         // The stores that were down at the last change.
+  boot_time returned_at_ = env_.clock.boot();  // When this store started or another returned.
+  bool pass_due_ = false;                      // True if a store has returned since the last pass.
+  bool lacks_replicas_ = false;  // The finding of the last pass in which all stores responded.
   gauge under_replicated_;
   counter segments_;
   counter bytes_;

@@ -62,6 +62,7 @@ class planner {
     const bool lists_spread = !all_comparable() && keep_waiting("lists " + format(where));
     const bool too_few = lists_spread ? surely_too_few(where) : holders(where) < v_.factor;
     if (too_few) plan_.under_replicated.insert(where);
+    if (too_few && has_too_few_records(where)) plan_.lacks_replicas = true;
     homes_ = home_set(where);
     const bool at_home = names(homes_, v_.own.store_id);
     if (own_ != nullptr) (at_home ? share_.held_bytes : share_.surplus_bytes) += own_->bytes;
@@ -113,6 +114,30 @@ class planner {
     unsigned most = may_hold(v_.own) ? 1 : 0;
     for (const store_view& s : v_.others) most += may_hold(s.held) ? 1 : 0;
     return most < v_.factor || v_.under_replicated.contains(where);
+  }
+
+  // Returns true if the stores together hold too few records for each to have enough replicas.
+  // Replicas that merely differ, as they do after a store has missed some writes, do not prove
+  // that. Records that are newer than the last pass are not required, because they may be on their
+  // way.
+  bool has_too_few_records(const partition& where) const {
+    std::uint64_t required = 0;
+    std::uint64_t held = 0;
+    std::uint64_t replicas = v_.factor;
+    const auto add = [&](const store_catalogue& store) {
+      const catalogue_partition* now = store.find(where);
+      if (has_let_go(store, where)) {
+        replicas -= std::min<std::uint64_t>(replicas, 1);
+      } else if (now != nullptr) {
+        const catalogue_partition* was = before(v_, store.store_id, where);
+        if (now->counts()) held += now->digest.count;
+        if (was == nullptr) return;
+        required = std::max(required, std::min(was->digest.count, now->digest.count));
+      }
+    };
+    add(v_.own);
+    for (const store_view& s : v_.others) add(s.held);
+    return held < required * replicas;
   }
 
   topic_set topics_of_copies() const {

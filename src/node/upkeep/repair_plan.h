@@ -79,6 +79,7 @@ struct repair_plan {
   std::vector<repair_task> tasks;         // the newest partition first
   std::size_t partitions = 0;             // that are known, and not to go
   std::set<partition> under_replicated;   // those with fewer copies than wanted
+  bool lacks_replicas = false;            // True if record counts prove that one of them has fewer.
   std::map<std::string, unsigned> waits;  // passes in which a copy was left alone
   bool more_to_come = false;              // something is lacking, and was not listed a pass ago
   std::optional<store_share> share;       // none for an empty store that may not hold copies

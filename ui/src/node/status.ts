@@ -37,6 +37,7 @@ export interface NodeState {
   waiting?: { bytes: number; segments: number; oldest: string };
   held?: { bytes: number; trash: number; lines: number; oldest: string };
   lacking?: number; // The number of under-replicated partitions.
+  verifying?: boolean; // True if those partitions are only waiting to be verified.
   disks: Disk[];
 }
 
@@ -153,6 +154,7 @@ function readNode(n: unknown): NodeState {
     waiting: ingest ? { bytes: bytes(ingest), segments: count(ingest, "segments") ?? 0, oldest: text(ingest, "oldest") } : undefined,
     held: store ? { bytes: bytes(store), trash: count(store, "trash_bytes") ?? 0, lines: count(store, "records") ?? 0, oldest: text(store, "oldest") } : undefined,
     lacking: part(store, "lone") ? 0 : count(store, "under_replicated"), // Older single nodes overcount.
+    verifying: part(store, "verifying") === true,
     disks: list(s, "disks").map(readDisk),
   };
 }
@@ -190,7 +192,7 @@ export const urgentCodes = [
   ...["member_dead", "member_kept_lines", "member_not_seen", "member_stopped", "only_copy_missing"],
   ...["queue_changed", "queue_changed_node_down", "segments_missing", "clock_jumped"],
 ];
-export const selfHealingCodes = ["repairing", "replacing_copies", "segments_damaged"];
+export const selfHealingCodes = ["repairing", "verifying_replicas", "replacing_copies", "segments_damaged"];
 
 function urgency({ text, code }: Notice): number {
   if (code) return urgentCodes.includes(code) ? 0 : selfHealingCodes.includes(code) ? 2 : 1;

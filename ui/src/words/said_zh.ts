@@ -49,6 +49,7 @@ export const noticesZh: Record<string, string> = {
   buffer_time_left: "按当前速度，{id} 的接收空间还能维持 {time}",
   under_replicated: "{n} 个分区副本不足，最早的始于 {oldest}；请启动缺少的存储节点，或添加新节点",
   repairing: "{n} 个分区副本不足，最早的始于 {oldest}；副本会自动补齐（离线节点的副本在 -store.repair-after 之后补齐，默认 10 分钟）",
+  verifying_replicas: "有存储节点刚刚启动或重新连接，正在校验 {n} 个分区的副本；通常只需几秒，请等校验完成后再停止其他节点",
   factors_differ: "各存储节点设置的副本数不同（{factors}），以最大值为准；请将 -store.segment-replication-factor 设为一致",
   site_may_fail: "任意一个站点都可以故障；各站点的存储节点数：{sites}",
   site_away: "{sites} 有存储节点缺失，此时其他站点不能再故障",

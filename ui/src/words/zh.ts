@@ -211,6 +211,8 @@ export const zh: Record<string, string> = {
   "{n} rejected in the last minute": "最近一分钟拒绝 {n} 次",
   "none": "无",
   "since {time}": "自 {time} 起",
+  "Verifying 1 partition": "正在校验 1 个分区",
+  "Verifying {n} partitions": "正在校验 {n} 个分区",
   "1 partition is under-replicated": "1 个分区副本不足",
   "{n} partitions are under-replicated": "{n} 个分区副本不足",
   "{share}% of {size}": "{size} 的 {share}%",

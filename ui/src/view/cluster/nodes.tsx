@@ -47,7 +47,7 @@ function Silent({ state, silent }: NodeState): JSX.Element {
 }
 
 function Work({ of, columns }: { of: NodeState; columns: readonly string[] }): JSX.Element {
-  const { received, stored, waiting, held, senders, senderErrors = 0, lacking = 0 } = of;
+  const { received, stored, waiting, held, senders, senderErrors = 0, lacking = 0, verifying } = of;
   return (
     <>
       <Cell name={columns[1]!}>
@@ -63,7 +63,8 @@ function Work({ of, columns }: { of: NodeState; columns: readonly string[] }): J
         {held ? bytes(held.bytes) : "–"}
         {held && <small>{roundedLines(held.lines)}</small>}
         {stored !== undefined && <small>{t("{n} lines/s", { n: rounded(stored) })}</small>}
-        {lacking > 0 && (
+        {lacking > 0 && verifying && <small>{counted(lacking, "Verifying 1 partition", "Verifying {n} partitions")}</small>}
+        {lacking > 0 && !verifying && (
           <small class="warning">{counted(lacking, "1 partition is under-replicated", "{n} partitions are under-replicated")}</small>
         )}
       </Cell>
