@@ -8,27 +8,33 @@
 
 namespace oklog::node {
 
+// Replaces the roster, and adds the marks of `nodes` to it, which are newer than any saved marks.
+inline accounting with_roster(accounting nodes, cluster::roster roster) {
+  for (const auto& [id, mark] : nodes.marks) {
+    const auto known = roster.ingesters().find(id);
+    if (known == roster.ingesters().end()) continue;
+    cluster::ingester_entry heard = known->second;
+    heard.last_word = {heard.incarnation, mark.uptime_ms, mark.ms};
+    (void)roster.put(heard);
+  }
+  nodes.roster = std::move(roster);
+  return nodes;
+}
+
 // `known`: by this node's store, and maybe by others. The window in ms, unix. For all topics.
 inline accounting account_now(const env::environment& env, const membership& members,
                               cluster::roster known, std::uint64_t from_ms, std::uint64_t to_ms) {
   accounting who;
-  // What ingesters have just said is newer than what any store has on its disk.
-  std::vector<cluster::ingester_entry> heard;
-  for (const auto& [id, e] : known.ingesters()) {
-    const auto sure = members.marks().trusted(id, env.clock.boot());
-    if (!sure) continue;
-    heard.push_back(e);
-    heard.back().last_word = {e.incarnation, sure->uptime_ms, sure->ms};
+  for (const cluster::member& m : members.all()) {
+    if (const auto mark = members.marks().trusted(m.id, env.clock.boot())) who.marks[m.id] = *mark;
   }
-  for (const cluster::ingester_entry& e : heard) (void)known.put(e);
-  who.roster = std::move(known);
   who.members = members.all();
   who.unmet_peers = members.unmet_peers();
   who.now = env.clock.now();
   who.boot = env.clock.boot();
   who.from_ms = from_ms;
   who.to_ms = to_ms;
-  return who;
+  return with_roster(std::move(who), std::move(known));
 }
 
 // For the window and the topics of `q`, which outlives the result.

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -45,6 +46,18 @@ class response_tally {
   void said(api::half h, const ulid& id, const coverage& c) { say(of(h, id), c); }
   // Something is doubtful that belongs to nobody.
   void doubt(gap_kind kind, std::string sentence) { doubts_.emplace(std::move(sentence), kind); }
+
+  // Returns a copy in which only the given nodes can count as having responded. It keeps all
+  // failures.
+  response_tally restricted_to(const std::set<std::string>& ingesters,
+                               const std::set<std::string>& stores) const {
+    response_tally copy = *this;
+    std::erase_if(copy.ingesters_,
+                  [&](const auto& e) { return e.second.fully() && !ingesters.contains(e.first); });
+    std::erase_if(copy.stores_,
+                  [&](const auto& e) { return e.second.fully() && !stores.contains(e.first); });
+    return copy;
+  }
 
   bool has_store_failed(const std::string& id) const { return has_failed(stores_, id); }
   bool has_ingester_failed(const std::string& id) const { return has_failed(ingesters_, id); }

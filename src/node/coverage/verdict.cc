@@ -217,6 +217,13 @@ class judge {
     return e.handed_over || in_order;
   }
 
+  // Another store's roster may have a mark from after the snapshots, when the queue was shorter.
+  std::uint64_t oldest_queued_ms(const cluster::ingester_entry& e) const {
+    const auto mark = who_.marks.find(e.id);
+    if (mark == who_.marks.end()) return oldest_of(e);
+    return std::min(oldest_of(e), mark->second.ms - std::min(mark->second.ms, clock_skew_max_ms));
+  }
+
   void look_at_ingester(const cluster::ingester_entry& e) {
     const auto called = called_.ingesters().find(format(e.id));
     const bool asked = called != called_.ingesters().end();
@@ -227,7 +234,7 @@ class judge {
     // One that was asked and left while it answered had not handed over yet what it still owed.
     if (!there && !asked && handed_over(e)) return;
     // What it may hold unconsumed: from its last word on, to when it was last there.
-    const std::uint64_t oldest = oldest_of(e);
+    const std::uint64_t oldest = oldest_queued_ms(e);
     // Its own clock may be further ahead of ours than clocks should be: its last word shows that.
     const std::uint64_t newest =
         std::max({there ? now_ms() : *since, e.low_water.ms, e.away_ms}) + clock_skew_max_ms;

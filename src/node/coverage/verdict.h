@@ -7,6 +7,7 @@
 //   partial   anything else
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,8 @@ struct accounting {
   // The bucket was looked at (rule B6), so hours that have only left the disks are not missing.
   bool bucket_answered = false;
   coverage of_bucket = {};  // what it lacks, and since when it has lines
+  // The low-water marks that this node could rely on at `now`, by ingester (rule K27).
+  std::map<ulid, cluster::low_water> marks = {};
 };
 
 coverage verdict(const response_tally& called, const accounting& who);

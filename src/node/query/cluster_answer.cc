@@ -63,7 +63,9 @@ env::awaitable<void> cluster_answer::open() {
   written_ = co_await own_.sources(q_);
   tasks_.spawn(watch());
   const boot_time begun = env_.clock.boot();
+  accounting start;
   for (int attempt = 1;; ++attempt) {
+    start = account_now(env_, members_, {}, q_);
     (void)erasures_.update(own_.erasures(), q_);
     q_.erased = erasures_.listed();
     co_await ask_ingesters();
@@ -80,6 +82,7 @@ env::awaitable<void> cluster_answer::open() {
     sources_.all.clear();
   }
   snapshot_time_ = env_.clock.boot() - begun;
+  decide_coverage(std::move(start));
   co_await ask_stores();
   // If another node has responded, its erasures have been compared with this node's.
   const std::string doubt = own_.erasures().doubt();
@@ -136,6 +139,13 @@ env::awaitable<bool> cluster_answer::learn_erasures() {
   for (std::string& why : failures) tally_.doubt(gap_kind::node_failed, std::move(why));
   // This updates a copy, so that step() still hides the new records after the last attempt.
   co_return erasure_barrier(erasures_).update(known, q_);
+}
+
+// At this point, the only sources are the ingesters of the last attempt.
+void cluster_answer::decide_coverage(accounting start) {
+  snapshot_holders holders{{}, round_.pinned_ids()};
+  for (const auto& s : sources_.all) holders.ingesters.insert(format(s->target.member));
+  coverage_.emplace(std::move(start), round_.roster(), std::move(holders), tally_, bucket_.get());
 }
 
 env::awaitable<void> cluster_answer::ask_stores() {
@@ -321,9 +331,10 @@ env::awaitable<void> cluster_answer::finish() {
 }
 
 coverage cluster_answer::answered() const {
-  accounting who = account_now(env_, members_, round_.roster(), q_);
-  if (bucket_) bucket_->add_to(who);
-  return verdict(tally_, who);
+  if (coverage_) return coverage_->current();
+  coverage unread;
+  unread.add_missing(gap_kind::cut_off, "the query ended before it read any data");
+  return unread;
 }
 
 bool cluster_answer::unlabelled() const {

@@ -3,6 +3,7 @@
 //
 // If a store fails, stalls or cannot read a block, other stores continue from the point that it had
 // reached (K20). The query never fails as a whole. Instead, its coverage names the missing nodes.
+// The coverage is decided by the snapshots, and can only get worse afterwards (K43).
 //
 // Every node reports which erased records it knows (E5). If they differ, this node fetches the
 // other nodes' erasures before it returns anything, and starts again if any of them are new.
@@ -20,6 +21,7 @@
 #include "node/query/erasure_barrier.h"
 #include "node/query/match_source.h"
 #include "node/query/result_source.h"
+#include "node/query/snapshot_coverage.h"
 
 namespace oklog::node {
 
@@ -50,6 +52,7 @@ class cluster_answer final : public match_source {
   env::awaitable<void> ask_ingesters();
   env::awaitable<void> pin_stores();
   env::awaitable<bool> learn_erasures();
+  void decide_coverage(accounting start);
   env::awaitable<void> ask_stores();
   env::awaitable<void> until_started();
   api::part_ask request(const id_stretch& range) const;
@@ -89,6 +92,7 @@ class cluster_answer final : public match_source {
   std::set<std::size_t> stalled_;  // These sources should be replaced as far as possible.
   store_round round_;
   request_planner planner_;
+  std::optional<snapshot_coverage> coverage_;  // This is set once the snapshots are taken.
   boot_time release_at_{};  // No store is deferred beyond this time.
   duration snapshot_time_{};
   std::uint64_t failovers_ = 0;

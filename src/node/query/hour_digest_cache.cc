@@ -133,8 +133,8 @@ env::awaitable<void> hour_digest_cache::run(round& r) {
     responses.store_said(self, mine->covered());
     held.push_back(&mine->held());
   }
-  co_await ask_stores(responses, held);
   accounting who = account_now(env_, members_, own_.roster(), from.ms(), to.ms());
+  co_await ask_stores(responses, held);
   who.stores_alone = true;
   std::vector<copy_digest> objects;
   if (const old_hours* holder = own_.bucket()) objects = holder->beyond(held, who);

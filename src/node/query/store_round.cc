@@ -77,6 +77,12 @@ env::awaitable<void> store_round::ask(ulid from, ulid to, own_parts& own, std::s
   plan_ = query_plan(listed, labels_);
 }
 
+std::set<std::string> store_round::pinned_ids() const {
+  std::set<std::string> ids;
+  for (const store& s : stores_) ids.insert(format(s.member));
+  return ids;
+}
+
 void store_round::add_differing(const erased_ptr& list, differing_nodes& to) const {
   const std::string ours = erased_mark(list, from_, to_);
   for (const store& s : stores_) {

@@ -85,6 +85,8 @@ class store_round {
                            std::size_t stores_max, response_tally& roll, silent_members& silent);
 
   const std::vector<store>& stores() const { return stores_; }
+  // Returns the member IDs of the pinned stores, as the tally has them.
+  std::set<std::string> pinned_ids() const;
   // What all that answered know together (rule K18), this node too.
   const cluster::roster& roster() const { return roster_; }
   // Adds the stores that know other erasures than `list` for the pinned time.
