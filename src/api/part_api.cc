@@ -24,7 +24,6 @@ using http::method;
 using http::request;
 using http::responder;
 
-constexpr duration head_wait = std::chrono::seconds(5);
 // For the end of an answer whose last frame has come.
 constexpr duration end_wait = std::chrono::milliseconds(200);
 
@@ -307,7 +306,7 @@ constexpr std::array<refusal_rule, 3> part_refusals{
      {429, errc::unavailable, "it is running too many queries"}}};
 
 env::awaitable<result<part_answer>> ask(const http::client& by, std::string url, std::string body) {
-  http::client client = by.with(peer_timeouts(head_wait, part_gap));
+  http::client client = by.with(peer_timeouts(part_head_wait, part_gap));
   const call_terms terms{.rules = part_refusals, .unknown_route = errc::unavailable};
   CO_TRY_LET(auto answer,
              co_await open_call(client, question(std::move(url), std::move(body)), terms));
@@ -397,18 +396,20 @@ env::awaitable<result<near_answer>> ask_near(http::client by, std::string addres
       const auto decode = [&] { return decode_block(frame->bytes, text_check::frame); };
       CO_TRY_LET(batch records, co_await env::offload(loop, decode));
       got.records.push_back(std::move(records));
+    } else if (frame->kind == part_kind::alive && !frame->bytes.empty()) {
+      CO_TRY_LET(got.stops, parse_stops(frame->bytes));
     }
   }
   co_return std::move(got);
 }
 
 env::awaitable<result<said_costs>> ask_costs(http::client by, std::string address, half h,
-                                             part_ask what, std::string name) {
+                                             part_ask what, std::string name, duration silence) {
   auto form = form_of(what);
   if (!name.empty()) form.push_back({"label", name});
   if (what.streams) form.push_back({"streams", what.streams->text()});
   const std::string path = path_of(h, "_labels");
-  http::client client = by.with(peer_timeouts(part_gap));
+  http::client client = by.with(peer_timeouts(silence, silence));
   const call_terms terms{.feature = "labels"};
   http::client_request request = question(http::url_of(address, path), http::format_query(form));
   CO_TRY_LET(auto answer, co_await open_call(client, std::move(request), terms));

@@ -77,6 +77,29 @@ std::optional<ulid> parse_reached(std::string_view bytes) {
   return ulid{get_int<std::uint64_t>(bytes.data()), get_int<std::uint64_t>(bytes.data() + 8)};
 }
 
+std::string pack_stops(const std::vector<neighbour_stop>& stops) {
+  std::string out;
+  for (const neighbour_stop& stop : stops) {
+    put_int(out, stop.ask);
+    put_int(out, static_cast<std::uint8_t>(stop.side));
+    out += pack_reached(stop.id);
+  }
+  return out;
+}
+
+result<std::vector<neighbour_stop>> parse_stops(std::string_view bytes) {
+  std::vector<neighbour_stop> stops;
+  for (bytes_reader in(bytes); !in.at_end();) {
+    neighbour_stop& stop = stops.emplace_back();
+    stop.ask = in.take_int<std::uint32_t>();
+    stop.side = in.take_int<std::uint8_t>() == 0 ? context_side::before : context_side::after;
+    stop.id.hi = in.take_int<std::uint64_t>();
+    stop.id.lo = in.take_int<std::uint64_t>();
+    if (!in.ok()) return fail(errc::corruption, "its response has an invalid list of positions");
+  }
+  return stops;
+}
+
 std::string pack_given(std::uint64_t before_ms) {
   std::string out;
   put_int(out, before_ms);

@@ -100,7 +100,7 @@ env::awaitable<void> bucket_scan::fetch_context() {
     if (found.cut && records > least && !cancelled) continue;
     context_cut_ = context_cut_ || found.cut;
     near_.begin_round(asks);
-    near_.learn(found.records);
+    near_.learn(found.records, found.stops);
     co_return;
   }
 }

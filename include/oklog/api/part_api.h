@@ -30,7 +30,8 @@
 // POST /ingest/_context, /store/_context: for each `near=TOPIC,STREAM,ULID,BEFORE,AFTER` (the
 // stream in hexadecimal, both empty for all) the nearest records below and above the id, in any
 // order, each once; at most near_bytes_max, and where that cuts it short the summary says so. A
-// store is told `pin` and `partitions` here as well.
+// store is told `pin` and `partitions` here as well. A node that stops looking before it has found
+// enough records reports how far it looked (pack_stops() in part_frames.h).
 //
 // POST /ingest/_labels, /store/_labels: what labels cost (query/line_costs.h), one JSON object;
 // `label=NAME`: of that one alone. `streams=BEGIN_MS,WIDTH_MS,SPANS`: of whole streams instead, in
@@ -71,6 +72,9 @@ inline constexpr const char* queued_header = "X-Oklog-Queued";
 // Of an answer from a node that knows the question in `table`.
 inline constexpr const char* table_header = "X-Oklog-Table";
 inline constexpr const char* estimate_header = "X-Oklog-Estimate";
+
+// A node that sends no response header within this time counts as missing.
+inline constexpr duration part_head_wait = std::chrono::seconds(5);
 
 inline constexpr std::size_t near_asks_max = 256;
 inline constexpr std::uint32_t near_records_max = 4096;  // of one ask, in each direction
@@ -160,12 +164,14 @@ struct near_answer {
   std::vector<batch> records;
   coverage covered;
   bool cut = false;  // more than near_bytes_max: less is to be asked for at once
+  std::vector<neighbour_stop> stops = {};
 };
 // Whole. The same errors.
 env::awaitable<result<near_answer>> ask_near(http::client by, std::string address, half h,
                                              part_ask what, std::vector<neighbour_ask> asks);
+// Fails with `timeout` if the node sends nothing for as long as `silence`.
 env::awaitable<result<said_costs>> ask_costs(http::client by, std::string address, half h,
-                                             part_ask what, std::string name);
+                                             part_ask what, std::string name, duration silence);
 // What an ingester takes in from now on, and before that, where q.from_given, what it holds from
 // there on, unconsumed. It never ends by itself.
 env::awaitable<result<part_answer>> ask_live(http::client by, std::string address, query q);

@@ -35,6 +35,7 @@
 #include "oklog/query/coverage.h"
 #include "oklog/record/batch.h"
 #include "oklog/segment/store_segment.h"
+#include "oklog/store/neighbour_finder.h"
 
 namespace oklog::api {
 
@@ -90,6 +91,11 @@ std::optional<ulid> parse_reached(std::string_view bytes);
 // And of a stream's.
 std::string pack_given(std::uint64_t before_ms);
 std::optional<std::uint64_t> parse_given(std::string_view bytes);
+
+// These functions convert the `alive` frame of a response with context lines. Older nodes ignore
+// that frame. Parsing fails with `corruption`.
+std::string pack_stops(const std::vector<neighbour_stop>& stops);
+result<std::vector<neighbour_stop>> parse_stops(std::string_view bytes);
 
 // Cuts a body into frames, however its bytes come.
 class part_reader {

@@ -17,6 +17,7 @@
 #include "oklog/node/access_options.h"
 #include "oklog/query/shortcuts.h"
 #include "oklog/store/bucket_options.h"
+#include "oklog/store/neighbour_finder.h"
 #include "oklog/store/store_log.h"
 
 namespace oklog::node {
@@ -73,6 +74,7 @@ struct store_options {
   // Of decoded blocks that are kept for the next search. Nothing: a tenth of the memory; 0: none.
   std::optional<std::uint64_t> cache_bytes;
   std::size_t search_blocks_max = 100'000;  // of a query, listed at once: some 50 MB
+  std::size_t context_blocks_max = oklog::context_blocks_max;  // Only tests change this.
   shortcut_set disabled_shortcuts;
   // The node logs each query that takes longer than this. Zero turns the log off.
   duration slow_query = std::chrono::seconds(10);

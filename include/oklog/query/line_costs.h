@@ -44,6 +44,8 @@ class line_costs {
   // REQUIRES: wants(label).
   void add(std::string_view label, std::string_view value, const line_cost& cost);
   void add(const line_costs& other);
+  // Adds only the values that are not listed yet. Use it if `other` mostly counts the same lines.
+  void add_missing(const line_costs& other);
 
   const std::map<std::string, values, std::less<>>& by_label() const { return labels_; }
   line_cost all;

@@ -40,6 +40,9 @@ class stream_costs {
 
   void add(const name_view& stream, const spans& costs);
   void add(const stream_costs& other);
+  // Adds only the streams and time buckets that are not listed yet. Use it if `other` mostly counts
+  // the same lines.
+  void add_missing(const stream_costs& other);
 
   const std::map<name, spans, name_order>& all() const { return streams_; }
   // Returns true if some streams or time buckets were omitted because of a limit.

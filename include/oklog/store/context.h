@@ -4,7 +4,9 @@
 // Matches whose neighbours touch are one group; a group is given out whole, so that the lines of
 // one stream stand together. Between groups that do not follow each other stands a gap. Neighbours
 // may lie outside of the query's time; they are looked for context_reach far and in
-// context_blocks_max blocks in each direction.
+// context_blocks_max blocks in each direction. A group ends where the next record is unknown.
+//
+// Context only adds lines: every match is written once, whatever the finder knows (rule K44).
 #pragma once
 
 #include <chrono>
@@ -24,7 +26,6 @@
 namespace oklog {
 
 inline constexpr std::chrono::milliseconds context_reach = std::chrono::minutes(5);
-inline constexpr std::size_t context_blocks_max = 64;
 
 // Where the neighbours of the query's matches may lie; the query's own range without context.
 std::pair<ulid, ulid> context_range(const query& q);
@@ -32,7 +33,8 @@ std::pair<ulid, ulid> context_range(const query& q);
 class context_writer {
  public:
   // `blocks`: all that may hold neighbours: those of context_range(q), of any topic.
-  context_writer(query q, std::vector<block_ref> blocks);
+  context_writer(query q, std::vector<block_ref> blocks,
+                 std::size_t blocks_max = context_blocks_max);
   // `near` may have to be told more while the writer goes on: waits(). It outlives the writer.
   context_writer(query q, neighbour_finder& near);
   ~context_writer();
@@ -86,6 +88,7 @@ class context_writer {
   struct state;
   // False where the finder does not know yet; nothing has changed then.
   bool begin_group(const match& m, std::string& out);
+  void write_alone(const match& m, std::string& out);
   template <class Matches>
   bool take_more(Matches& matches, std::string& out);
   bool go_on(std::string& out);

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <vector>
 
 #include "oklog/record/batch.h"
@@ -22,11 +23,13 @@ class fetched_neighbours final : public neighbour_finder {
   // A new round of asks; what the round before brought is forgotten.
   void begin_round(std::vector<neighbour_ask> asks);
   // All that one source gave for this round.
-  void learn(const std::vector<batch>& records);
+  void learn(const std::vector<batch>& records, const std::vector<neighbour_stop>& stops);
 
   std::optional<record_place> next(const neighbourhood& of, const ulid& id) override;
   std::optional<record_place> previous(const neighbourhood& of, const ulid& id) override;
   bool waits() const override { return waits_; }
+  void give_up_if_stopped(const neighbourhood& source, const ulid& origin,
+                          context_side side) override;
   std::optional<record_view> view(const neighbourhood& of, const record_place& at) override;
   std::vector<std::string> take_failures() override { return {}; }
 
@@ -50,6 +53,7 @@ class fetched_neighbours final : public neighbour_finder {
   const interval* known_at(const neighbourhood& of, const ulid& id) const;
 
   std::vector<neighbour_ask> asks_;
+  std::set<std::pair<std::size_t, context_side>> stopped_;  // These are indexes into `asks_`.
   std::map<neighbourhood, area> areas_;
   bool waits_ = false;
 };
@@ -57,6 +61,7 @@ class fetched_neighbours final : public neighbour_finder {
 // Blocking: what a source gives for a round of asks, in blocks of about a MiB, found in `finder`.
 // Stops at `bytes_max`, and says so by false.
 bool give_neighbours(neighbour_finder& finder, const std::vector<neighbour_ask>& asks,
-                     std::size_t bytes_max, std::vector<batch>& out);
+                     std::size_t bytes_max, std::vector<batch>& out,
+                     std::vector<neighbour_stop>& stops);
 
 }  // namespace oklog

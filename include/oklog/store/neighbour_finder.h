@@ -14,6 +14,9 @@
 
 namespace oklog {
 
+// A search for the next record examines at most this many blocks.
+inline constexpr std::size_t context_blocks_max = 64;
+
 // A record's place. What `block` and `record` say is the finder's.
 struct record_place {
   ulid id;
@@ -48,6 +51,17 @@ struct neighbour_ask {
   std::uint32_t after = 0;
 };
 
+enum class context_side : std::uint8_t { before, after };
+
+// Reports that a source reached its limit on blocks. It has returned all of its records that are
+// nearer than `id`, and may have others from there on (rule K44).
+struct neighbour_stop {
+  std::uint32_t ask = 0;  // The index of the neighbour_ask.
+  context_side side = context_side::after;
+  ulid id;
+  bool operator==(const neighbour_stop&) const = default;
+};
+
 class neighbour_finder {
  public:
   virtual ~neighbour_finder() = default;
@@ -56,6 +70,12 @@ class neighbour_finder {
   virtual std::optional<record_place> next(const neighbourhood& of, const ulid& id) = 0;
   virtual std::optional<record_place> previous(const neighbourhood& of, const ulid& id) = 0;
   virtual bool waits() const { return false; }
+  // If the last search reached its limit on blocks, returns the ID up to which it found nothing.
+  virtual std::optional<ulid> stopped_at() const { return std::nullopt; }
+  // Stops waiting if it would not help to request the records on that side of `origin` again,
+  // because a source has already reached its limit for that request.
+  virtual void give_up_if_stopped(const neighbourhood& /*source*/, const ulid& /*origin*/,
+                                  context_side /*side*/) {}
   // Valid until the next call of anything here; nothing where it cannot be read.
   virtual std::optional<record_view> view(const neighbourhood& of, const record_place& at) = 0;
   // A sentence for each thing that could not be read.
@@ -65,6 +85,7 @@ class neighbour_finder {
 // Among blocks (of context_range(q), of any topic), at most `reaches` times context_reach from one
 // record to the next. `q` outlives it. Blocking.
 std::unique_ptr<neighbour_finder> find_in_blocks(const query& q, std::vector<block_ref> blocks,
-                                                 std::uint64_t reaches);
+                                                 std::uint64_t reaches,
+                                                 std::size_t blocks_max = context_blocks_max);
 
 }  // namespace oklog

@@ -35,18 +35,14 @@ class context_fetcher::round final : part_round {
         asks_(std::move(asks)),
         may_ask_less_(may_ask_less) {}
 
-  env::awaitable<void> run() {
-    of_.found_.begin_round(asks_);
-    const auto [from, to] = span_of(what_.q, asks_);
-    return ask_all(from, to, of_.ingesters());
-  }
+  env::awaitable<void> run();
   // True if a response was truncated and a smaller request is possible. Otherwise, a truncated
   // response makes the result partial.
   bool abandoned() const override { return too_much_; }
 
  private:
   env::awaitable<bool> ask(const holder& who, api::part_ask what) override;
-  query_plan::shares choose_shares() override;
+  void note_missing_stores();
   bool take(const holder& who, const api::near_answer& got);
   duration patience_with(const holder& who) const;
 
@@ -55,6 +51,15 @@ class context_fetcher::round final : part_round {
   const bool may_ask_less_;
   bool too_much_ = false;
 };
+
+env::awaitable<void> context_fetcher::round::run() {
+  of_.found_.begin_round(asks_);
+  const std::pair<ulid, ulid> span = span_of(what_.q, asks_);
+  co_await take_snapshots(span.first, span.second, of_.ingesters());
+  if (abandoned()) co_return;
+  note_missing_stores();
+  (void)co_await ask_stores(stores_.plan().reading());
+}
 
 env::awaitable<bool> context_fetcher::round::ask(const holder& who, api::part_ask what) {
   if (who.own != nullptr) {
@@ -86,20 +91,26 @@ bool context_fetcher::round::take(const holder& who, const api::near_answer& got
     return true;
   }
   for (const coverage_gap& gap : got.covered.missing) note_failure(who, gap.text, gap.kind);
-  of_.found_.learn(got.records);
+  of_.found_.learn(got.records, got.stops);
   return got.covered.missing.empty();
 }
 
-// If a store that sent matches has since left the cluster, their context may be incomplete.
-query_plan::shares context_fetcher::round::choose_shares() {
-  for (const store_round::store& s : of_.first_.stores()) {
-    const auto same = [&s](const store_round::store& n) { return n.member == s.member; };
-    const std::string id = format(s.member);
-    if (s.bucket || in_.tally.has_store_failed(id)) continue;
-    if (std::ranges::any_of(stores_.stores(), same)) continue;
+// The context may be incomplete if a store that sent matches has since left the cluster. The same
+// applies to a store that has joined and left since then, because lines may have moved to it.
+void context_fetcher::round::note_missing_stores() {
+  const std::set<std::string> pinned = stores_.pinned_ids();
+  const auto require = [&](const ulid& member, const std::string& name) {
+    const std::string id = format(member);
+    if (pinned.contains(id) || in_.tally.has_store_failed(id)) return;
+    in_.tally.expect_store(id, name);
     in_.tally.store_failed(id, "it left the cluster before the lines around the matches were read");
+  };
+  for (const store_round::store& s : of_.first_.stores()) {
+    if (!s.bucket) require(s.member, s.who);
   }
-  return stores_.plan().reading();
+  for (const cluster::store_entry* e : stores_.roster().counted()) {
+    if (!of_.first_.roster().counts(e->id)) require(e->id, "store " + format(e->id));
+  }
 }
 
 // Returns only ingesters that were queried for matches. An ingester may still respond even if the

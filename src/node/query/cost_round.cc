@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "node/coverage/accounts.h"
-#include "node/coverage/verdict.h"
 #include "node/query/data_searcher.h"
 #include "node/query/old_hours.h"
 #include "node/query/part_round.h"
+#include "node/query/snapshot_coverage.h"
 #include "oklog/cluster/node_name.h"
 #include "oklog/query/stream_costs.h"
 
@@ -31,35 +31,45 @@ class cost_round final : part_round {
 
  private:
   env::awaitable<bool> ask(const holder& who, api::part_ask what) override;
-  query_plan::shares choose_shares() override;
+  env::awaitable<void> read_replicas();
+  query_plan::shares shares_for(const std::set<std::size_t>& copies) const;
   void add(const holder& who, const said_costs& said);
   bool agrees(const holder& who, const said_costs& said);
 
   differing_nodes& differing_;
   bool compared_ = false;  // At least one other node has reported its erasures.
   line_costs costs_;
-  std::vector<std::shared_ptr<stream_costs>> streams_;  // There is one for each response.
+  // If true, responses cover partitions that are already counted, and only add missing values.
+  bool supplementing_ = false;
+  // Each of these lists has one element for each response.
+  std::vector<std::shared_ptr<stream_costs>> streams_;
+  std::vector<std::shared_ptr<stream_costs>> supplements_;
 };
 
 env::awaitable<said_costs> cost_round::run() {
   if (!in_.members.doubt().empty()) in_.tally.doubt(gap_kind::unknown_nodes, in_.members.doubt());
+  accounting start = account_now(in_.peers.environment(), in_.members, {}, what_.q);
   std::vector<cluster::member> ingesters = in_.members.others(serves_ingest);
+  snapshot_holders holders{{format(in_.members.self().id)}, {}};
   for (const cluster::member& m : ingesters) {
     in_.tally.expect_ingester(format(m.id), "ingester " + describe_member(m));
+    holders.ingesters.insert(format(m.id));
   }
-  co_await ask_all(what_.q.from, what_.q.to, std::move(ingesters));
+  co_await take_snapshots(what_.q.from, what_.q.to, std::move(ingesters));
+  holders.stores = stores_.pinned_ids();
+  const snapshot_coverage covered(std::move(start), stores_.roster(), std::move(holders), in_.tally,
+                                  in_.bucket);
+  co_await read_replicas();
   stores_.add_differing(what_.q.erased, differing_);
   const std::string doubt = in_.own.erasures().doubt();
   if (!compared_ && !doubt.empty()) in_.tally.doubt(gap_kind::node_failed, doubt);
-  said_costs all{std::move(costs_), {}};
-  accounting who = account_now(in_.peers.environment(), in_.members, stores_.roster(), what_.q);
-  if (in_.bucket != nullptr) in_.bucket->add_to(who);
-  all.covered = verdict(in_.tally, who);
+  said_costs all{std::move(costs_), covered.current()};
   in_.own.add_notes(what_.q, all.covered);
   if (what_.streams) {
     all.streams = std::make_shared<stream_costs>();
     const auto merge = [&] {
       for (auto& some : streams_) all.streams->add(*std::exchange(some, nullptr));
+      for (auto& some : supplements_) all.streams->add_missing(*std::exchange(some, nullptr));
     };
     co_await env::offload(loop(), merge);
   }
@@ -74,20 +84,33 @@ env::awaitable<bool> cost_round::ask(const holder& who, api::part_ask what) {
     add(who, own);
     co_return true;
   }
-  auto asked = api::ask_costs(in_.peers, who.address, who.half, std::move(what), costs_.name());
+  if (const auto failed = in_.silent.find(who.member); failed != in_.silent.end()) {
+    note_failure(who, failed->second);
+    co_return false;
+  }
+  // An older store sends nothing until it has finished, so wait for it if it has the only replica.
+  const bool is_last_replica = who.half == api::half::store && !who.replaceable;
+  const duration silence = is_last_replica ? cost_wait : api::part_head_wait;
+  auto asked =
+      api::ask_costs(in_.peers, who.address, who.half, std::move(what), costs_.name(), silence);
   const auto said = co_await env::with_timeout(loop(), cost_wait, "no response", std::move(asked));
   if (said && agrees(who, *said)) {
     add(who, *said);
     co_return true;
   }
+  if (!said) in_.silent.emplace(who.member, said.error().what);  // Do not wait for the node twice.
   note_failure(who, said ? has_other_erasures : said.error().what);
   co_return false;
 }
 
 void cost_round::add(const holder& who, const said_costs& said) {
   in_.tally.said(who.half, who.member, said.covered);
-  costs_.add(said.costs);
-  if (said.streams) streams_.push_back(said.streams);
+  if (supplementing_) {
+    costs_.add_missing(said.costs);
+  } else {
+    costs_.add(said.costs);
+  }
+  if (said.streams) (supplementing_ ? supplements_ : streams_).push_back(said.streams);
 }
 
 bool cost_round::agrees(const holder& who, const said_costs& said) {
@@ -97,21 +120,38 @@ bool cost_round::agrees(const holder& who, const said_costs& said) {
   return false;
 }
 
-// If replicas differ, only the fullest one is read.
-query_plan::shares cost_round::choose_shares() {
+// Counts each partition on the fullest replica that can be read. Replicas that differ from it may
+// have other values, so they are read too, but must not count the same lines again (rule K18).
+env::awaitable<void> cost_round::read_replicas() {
   const std::vector<plan_copy>& copies = stores_.plan().copies();
-  const auto fill = [&copies](std::size_t i) {
-    return std::pair(copies[i].digest.count, copies[i].labelled);
+  const auto fill = [&copies](std::size_t n) {
+    return std::pair(copies[n].digest.count, copies[n].labelled);
   };
-  std::map<partition, std::size_t> fullest;
-  for (std::size_t n = 0; n < copies.size(); ++n) {
-    const auto [at, fresh] = fullest.try_emplace(copies[n].where, n);
-    if (!fresh && fill(at->second) < fill(n)) at->second = n;
+  std::map<partition, std::vector<std::size_t>> waiting;  // The fullest copy comes first.
+  for (std::size_t n = 0; n < copies.size(); ++n) waiting[copies[n].where].push_back(n);
+  std::set<std::size_t> next;
+  const auto choose_fullest = [&next](std::vector<std::size_t>& versions) {
+    if (versions.empty()) return;
+    next.insert(versions.front());
+    versions.erase(versions.begin());
+  };
+  for (auto& entry : waiting) {
+    std::ranges::stable_sort(entry.second, std::greater<>(), fill);
+    choose_fullest(entry.second);
   }
-  query_plan::shares shares = stores_.plan().reading();
-  for (auto& [store, some] : shares) {
-    std::erase_if(some, [&](std::size_t n) { return fullest.at(copies[n].where) != n; });
+  while (!next.empty()) {
+    const std::vector<std::size_t> unread = co_await ask_stores(shares_for(next));
+    next.clear();
+    for (const std::size_t n : unread) choose_fullest(waiting[copies[n].where]);
   }
+  for (const auto& entry : waiting) next.insert(entry.second.begin(), entry.second.end());
+  supplementing_ = true;
+  (void)co_await ask_stores(shares_for(next));
+}
+
+query_plan::shares cost_round::shares_for(const std::set<std::size_t>& copies) const {
+  query_plan::shares shares;
+  for (const std::size_t n : copies) shares[stores_.plan().copies()[n].reader].push_back(n);
   return shares;
 }
 

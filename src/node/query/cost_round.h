@@ -8,9 +8,9 @@
 
 namespace oklog::node {
 
-// Queries every ingester, then one store for each partition (the fullest if replicas differ).
-// Failed nodes appear in the coverage. `memory` limits each local search. For `name`, see
-// line_costs.
+// Queries every ingester, then one store for each version of each partition. Every value is listed,
+// but a line that is in two places may be counted twice. Failed nodes appear in the coverage.
+// `memory` limits each local search. For `name`, see line_costs.
 env::awaitable<said_costs> gather_costs(env::environment env, const membership& members,
                                         local_data& local, query q, std::string name,
                                         std::size_t memory);

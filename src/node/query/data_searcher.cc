@@ -55,6 +55,10 @@ std::size_t data_searcher::blocks_at_once() const {
   return st_ ? st_->options().search_blocks_max : store_options().search_blocks_max;
 }
 
+std::size_t data_searcher::context_blocks() const {
+  return st_ ? st_->options().context_blocks_max : context_blocks_max;
+}
+
 // Filtering by topic examines every index entry, so it runs on the pool.
 env::awaitable<query_stats> data_searcher::estimate(const query& q, const pinned_data& p) {
   const auto count = [&] { return stats_from_indexes(q, p); };
@@ -169,6 +173,7 @@ env::awaitable<api::near_answer> data_searcher::find_near(const query& q, const 
                                                           const std::vector<neighbour_ask>& asks) {
   api::near_answer got;
   std::vector<std::string> failures;
+  const std::size_t blocks_max = context_blocks();
   const auto look = [&] {
     std::uint64_t reaches = 1;
     for (const neighbour_ask& a : asks) {
@@ -177,8 +182,8 @@ env::awaitable<api::near_answer> data_searcher::find_near(const query& q, const 
     const near_ids near(asks, reaches * static_cast<std::uint64_t>(context_reach.count()));
     std::vector<block_ref> blocks = near.blocks_of(p.stored);
     blocks.insert(blocks.end(), p.unconsumed.begin(), p.unconsumed.end());
-    const auto finder = find_in_blocks(q, std::move(blocks), reaches);
-    const bool whole = give_neighbours(*finder, asks, api::near_bytes_max, got.records);
+    const auto finder = find_in_blocks(q, std::move(blocks), reaches, blocks_max);
+    const bool whole = give_neighbours(*finder, asks, api::near_bytes_max, got.records, got.stops);
     failures = finder->take_failures();
     got.cut = !whole;
     if (!whole) got.covered.add_missing(gap_kind::context_limit, std::string(api::near_cut));

@@ -36,6 +36,7 @@ class data_searcher {
   std::unique_ptr<span_supply> supply(const query& q, const pinned_data& p,
                                       std::size_t blocks_at_once, batch_sink* sink);
   std::size_t blocks_at_once() const;  // The most blocks that a search may list at once (rule K23).
+  std::size_t context_blocks() const;  // The most blocks to examine for one context line.
   void prepare_for(const time_histogram& counts);  // Call this before counting into `counts`.
   scan_options scan_options_for(std::size_t memory);
   void note_unread(std::vector<std::string> reasons, coverage& covered);

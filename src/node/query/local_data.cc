@@ -252,7 +252,7 @@ class local_data::reader final : public match_source {
       const auto [from, to] = context_range(q_);
       std::vector<block_ref> blocks = pinned_.stored.blocks(from, to);
       blocks.insert(blocks.end(), pinned_.unconsumed.begin(), pinned_.unconsumed.end());
-      context_.emplace(q_, std::move(blocks));
+      context_.emplace(q_, std::move(blocks), data_.searcher().context_blocks());
       context_->set_tap(form_.context_tap);
     };
     co_await env::offload(data_.env_.loop, list_blocks);

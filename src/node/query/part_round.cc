@@ -4,8 +4,8 @@
 
 namespace oklog::node {
 
-env::awaitable<void> part_round::ask_all(ulid from, ulid to,
-                                         std::vector<cluster::member> ingesters) {
+env::awaitable<void> part_round::take_snapshots(ulid from, ulid to,
+                                                std::vector<cluster::member> ingesters) {
   if (const auto mine = in_.own.pin(api::half::ingest, from, to, in_.memory)) {
     holder self{api::half::ingest, in_.members.self().id, "", mine.get()};
     co_await ask_ingester(std::move(self));
@@ -23,7 +23,6 @@ env::awaitable<void> part_round::ask_all(ulid from, ulid to,
   co_await env::all(loop(), std::move(asking));
   if (abandoned()) co_return;
   co_await stores_.ask(from, to, in_.own, in_.memory, members_asked_max, in_.tally, in_.silent);
-  co_await ask_stores(choose_shares());
 }
 
 env::awaitable<void> part_round::ask_ingester(holder who) {
@@ -43,7 +42,8 @@ std::vector<part_round::share> part_round::requests_for(const query_plan::shares
   return requests;
 }
 
-env::awaitable<void> part_round::ask_stores(query_plan::shares shares) {
+env::awaitable<std::vector<std::size_t>> part_round::ask_stores(query_plan::shares shares) {
+  std::vector<std::size_t> unread;
   while (!shares.empty()) {
     std::vector<share> asked = requests_for(shares);
     std::vector<env::awaitable<void>> asking;
@@ -51,9 +51,10 @@ env::awaitable<void> part_round::ask_stores(query_plan::shares shares) {
     for (share& s : asked) asking.push_back(ask_store(s));
     co_await env::all(loop(), std::move(asking));
     const bool stopped = co_await env::is_cancelled();
-    if (stopped || abandoned()) co_return;
-    shares = replace_failed(asked);
+    if (stopped || abandoned()) break;
+    shares = replace_failed(asked, unread);
   }
+  co_return unread;
 }
 
 env::awaitable<void> part_round::ask_store(share& s) {
@@ -67,12 +68,13 @@ env::awaitable<void> part_round::ask_store(share& s) {
   s.answered = co_await ask(who, std::move(what));
 }
 
-query_plan::shares part_round::replace_failed(const std::vector<share>& asked) {
+query_plan::shares part_round::replace_failed(const std::vector<share>& asked,
+                                              std::vector<std::size_t>& unread) {
   query_plan::shares instead;
   for (const share& s : asked) {
     if (s.answered) continue;
-    std::vector<std::size_t> left;
-    for (auto& [store, copies] : stores_.plan().replace(s.store, trouble::failed, s.copies, left)) {
+    const auto replacements = stores_.plan().replace(s.store, trouble::failed, s.copies, unread);
+    for (const auto& [store, copies] : replacements) {
       instead[store].insert(instead[store].end(), copies.begin(), copies.end());
     }
   }

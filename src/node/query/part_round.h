@@ -38,13 +38,14 @@ class part_round {
   part_round(const round_setting& in, api::part_ask what, bool labels, const store_round* first)
       : in_(in), what_(std::move(what)), stores_(in.peers, in.members, labels, in.bucket, first) {}
 
-  // Queries this node's ingester, then `ingesters`, and then the stores.
-  env::awaitable<void> ask_all(ulid from, ulid to, std::vector<cluster::member> ingesters);
+  // Queries this node's ingester and `ingesters`, and then pins the stores, unless the round is
+  // abandoned first.
+  env::awaitable<void> take_snapshots(ulid from, ulid to, std::vector<cluster::member> ingesters);
+  // Queries the pinned stores. Returns the copies that no store could read.
+  env::awaitable<std::vector<std::size_t>> ask_stores(query_plan::shares shares);
 
   // Queries one holder and keeps its response. Returns false if other stores should take over.
   virtual env::awaitable<bool> ask(const holder& who, api::part_ask what) = 0;
-  // Decides which store reads which replicas. It is called once the stores are pinned.
-  virtual query_plan::shares choose_shares() = 0;
   virtual bool abandoned() const { return false; }
 
   void note_failure(const holder& who, std::string why, gap_kind kind = gap_kind::node_failed) {
@@ -64,9 +65,9 @@ class part_round {
   };
   static std::vector<share> requests_for(const query_plan::shares& shares);
   env::awaitable<void> ask_ingester(holder who);
-  env::awaitable<void> ask_stores(query_plan::shares shares);
   env::awaitable<void> ask_store(share& s);
-  query_plan::shares replace_failed(const std::vector<share>& asked);
+  query_plan::shares replace_failed(const std::vector<share>& asked,
+                                    std::vector<std::size_t>& unread);
 };
 
 }  // namespace oklog::node

@@ -15,6 +15,7 @@ namespace oklog::node {
 namespace {
 
 constexpr std::string_view frames_type = "application/octet-stream";
+constexpr duration costs_alive_every = std::chrono::seconds(1);
 
 // Writes a response in frames (api/part_frames.h), with a keep-alive after `alive_every` of silence
 // as long as the search makes progress. After begin(), the last call must be end() or give_up().
@@ -27,6 +28,9 @@ class part_writer final : public batch_sink {
   env::awaitable<result<>> unread(api::unread_part part) override;
   env::awaitable<result<>> put_sums(std::string packed) override {
     return write(api::part_kind::sums, std::move(packed));
+  }
+  env::awaitable<result<>> put_stops(const std::vector<neighbour_stop>& stops) {
+    return write(api::part_kind::alive, api::pack_stops(stops));
   }
   void note_progress() override { progress_ = env_.clock.boot(); }
   void note_reached(const ulid& id) override { given_ = api::pack_reached(id); }
@@ -249,6 +253,7 @@ env::awaitable<void> peer_queries::answer_near(api::part_ask what, api::half h,
   for (batch& b : got.records) {
     if (sent) sent = co_await to.put(std::move(b));
   }
+  if (sent && !got.stops.empty()) sent = co_await to.put_stops(got.stops);
   if (!sent) {
     co_await to.give_up();
     co_return;
@@ -261,14 +266,39 @@ env::awaitable<void> peer_queries::answer_costs(api::part_ask what, api::half h,
                                                 http::responder& out) {
   const auto asked = co_await accept(what, h, out);
   if (!asked) co_return;
-  const said_costs said = co_await local_.searcher().find_costs(what, asked->held, std::move(name));
-  const std::string mark = erased_mark(what.q.erased, what.q.from, what.q.to);
-  std::string body;
-  const auto pack = [&] { body = pack_costs(said.costs, said.covered, said.streams.get(), mark); };
-  co_await env::offload(env_.loop, pack);
   out.set("Content-Type", "application/json");
   for (const auto& [header, value] : echo_headers(what.q)) out.set(header, value);
-  (void)co_await out.send(200, body);
+  result<> sent = co_await out.begin(200);
+  // White space before the JSON lets the other node tell a slow node from a frozen one.
+  std::optional<std::string> body;
+  env::event finished(env_.loop);
+  env::task_group counting(env_.loop);
+  counting.spawn(count_costs(what, asked->held, std::move(name), body, finished));
+  while (sent && !body) {
+    const bool notified = co_await finished.wait_for(costs_alive_every);
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) break;
+    if (!notified) sent = co_await out.write("\n");
+  }
+  counting.stop();
+  co_await counting.join();
+  if (sent && body) sent = co_await out.write(*body);
+  if (!sent || !body) {
+    out.abort();
+    co_return;
+  }
+  (void)co_await out.end();
+}
+
+env::awaitable<void> peer_queries::count_costs(const api::part_ask& request,
+                                               const pinned_data& held, std::string name,
+                                               std::optional<std::string>& body,
+                                               env::event& finished) {
+  const said_costs said = co_await local_.searcher().find_costs(request, held, std::move(name));
+  const std::string mark = erased_mark(request.q.erased, request.q.from, request.q.to);
+  const auto pack = [&] { return pack_costs(said.costs, said.covered, said.streams.get(), mark); };
+  body = co_await env::offload(env_.loop, pack);
+  finished.notify();
 }
 
 // The connection is the pin's lease: the pin is dropped when it closes, or after long disuse.

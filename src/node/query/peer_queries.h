@@ -42,6 +42,10 @@ class peer_queries final : public api::part_service, public api::pin_service {
   // Sets query::erased. Returns nullopt if it has sent an error response.
   env::awaitable<std::optional<accepted>> accept(api::part_ask& what, api::half h,
                                                  http::responder& out);
+  // Sets `body` to the response of answer_costs(), and notifies `finished`.
+  env::awaitable<void> count_costs(const api::part_ask& request, const pinned_data& held,
+                                   std::string name, std::optional<std::string>& body,
+                                   env::event& finished);
 
   env::environment env_;
   local_data& local_;

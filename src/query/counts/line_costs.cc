@@ -106,6 +106,24 @@ void line_costs::add(const line_costs& other) {
   unknown.add(other.unknown);
 }
 
+void line_costs::add_missing(const line_costs& other) {
+  line_cost added;  // A line has several labels, so this is the most that any one label gains.
+  for (const auto& [label, costs] : other.labels_) {
+    line_cost gained;
+    for (const auto& [value, cost] : costs) {
+      const auto listed = labels_.find(label);
+      if (listed != labels_.end() && listed->second.contains(value)) continue;
+      add(label, value, cost);
+      gained.add(cost);
+    }
+    added = {std::max(added.lines, gained.lines), std::max(added.bytes, gained.bytes)};
+  }
+  // The lines may already be counted as lines with unknown labels.
+  const line_cost identified{std::min(added.lines, unknown.lines),
+                             std::min(added.bytes, unknown.bytes)};
+  all.add({added.lines - identified.lines, added.bytes - identified.bytes});
+}
+
 std::string to_json(const line_costs& costs, const coverage& c) {
   ordered_json j;
   if (costs.name().empty()) {

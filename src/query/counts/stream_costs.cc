@@ -87,6 +87,22 @@ void stream_costs::add(const stream_costs& other) {
   cut_ = cut_ || other.cut_;
 }
 
+void stream_costs::add_missing(const stream_costs& other) {
+  for (const auto& [stream, costs] : other.streams_) {
+    // Streams with unknown labels sort first in their topic. Their lines are probably listed with
+    // labels here, unless the whole topic is missing.
+    const auto listed = streams_.lower_bound(name_view(stream));
+    const bool has_topic = listed != streams_.end() && listed->first.topic == stream.topic;
+    if (!stream.labels && has_topic) continue;
+    spans missing = costs;
+    if (has_topic && listed->first.labels == stream.labels) {
+      for (const auto& entry : listed->second) missing.erase(entry.first);
+    }
+    add(stream, missing);
+  }
+  cut_ = cut_ || other.cut_;
+}
+
 json stream_costs::pack() const {
   json list = json::array();
   for (const auto& [stream, costs] : streams_) {

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "store/scan/neighbours.h"
+#include "store/scan/printed_matches.h"
 
 namespace oklog {
 namespace {
@@ -13,6 +14,10 @@ constexpr std::size_t waiting_bytes_max = 1024 * 1024;
 constexpr std::size_t asks_max = 200;         // of one round
 constexpr std::size_t group_ask_max = 2048;   // records behind a group's last
 constexpr std::size_t streams_kept = 65'536;  // whose last shown record is remembered
+// At most this many matches are written before the search has returned them, which needs 12 MiB.
+// One group may use only a fraction of the free entries, so that later groups have some too.
+constexpr std::size_t printed_early_max = std::size_t{512} * 1024;
+constexpr std::size_t group_share_divisor = 16;
 
 }  // namespace
 
@@ -24,20 +29,24 @@ struct context_writer::state {
   std::function<void(const record_view&)> tap;                  // usually null
   std::map<std::pair<std::string, std::uint64_t>, ulid> shown;  // the last of each neighbourhood
   std::uint64_t matches = 0;
+  printed_matches printed_early;
 
   // The group that is being written.
   neighbourhood where;
   bool open = false;
   std::size_t group_matches = 0;  // of it, so far
+  std::size_t group_matches_max = 0;
+  // If the group was interrupted because it had too many matches, this is the ID of its next match.
+  std::optional<ulid> resume_at;
   std::uint32_t after_left = 0;
   ulid last;
   std::vector<record_place> ahead;  // behind `last`, not shown yet
 
   bool any = false;  // something was written
 
-  state(query query_, std::vector<block_ref> blocks)
+  state(query query_, std::vector<block_ref> blocks, std::size_t blocks_max)
       : q(std::move(query_)),
-        own(std::make_unique<neighbours>(q, std::move(blocks))),
+        own(std::make_unique<neighbours>(q, std::move(blocks), 1, blocks_max)),
         near(*own),
         writer(q) {}
   state(query query_, neighbour_finder& finder) : q(std::move(query_)), near(finder), writer(q) {}
@@ -50,6 +59,20 @@ struct context_writer::state {
   const ulid* last_shown(const neighbourhood& n) const {
     const auto at = shown.find({n.topic, n.stream});
     return at == shown.end() ? nullptr : &at->second;
+  }
+  bool is_behind_output(const record_view& r) const {
+    const ulid* const seen = last_shown(home_of(r));
+    return seen != nullptr && r.id <= *seen;
+  }
+  // Returns the record on that side of `id`, for the request that begins at `origin`. Blocks
+  // outside of the context's range were not searched, so the neighbours of such records are
+  // unknown.
+  std::optional<record_place> neighbour(const ulid& id, context_side side, const ulid& origin) {
+    const auto place =
+        side == context_side::after ? near.next(where, id) : near.previous(where, id);
+    if (near.waits()) near.give_up_if_stopped(where, origin, side);
+    const auto [least, most] = context_range(q);
+    return place && least <= place->id && place->id <= most ? place : std::nullopt;
   }
   void note_shown(const ulid& id) {
     last = id;
@@ -93,8 +116,8 @@ std::pair<ulid, ulid> context_range(const query& q) {
           ulid::highest(std::min(q.to.ms() + reach, ulid::ms_max))};
 }
 
-context_writer::context_writer(query q, std::vector<block_ref> blocks)
-    : state_(std::make_unique<state>(std::move(q), std::move(blocks))) {}
+context_writer::context_writer(query q, std::vector<block_ref> blocks, std::size_t blocks_max)
+    : state_(std::make_unique<state>(std::move(q), std::move(blocks), blocks_max)) {}
 context_writer::context_writer(query q, neighbour_finder& near)
     : state_(std::make_unique<state>(std::move(q), near)) {}
 context_writer::~context_writer() = default;
@@ -159,12 +182,10 @@ std::vector<neighbour_ask> context_writer::asks(std::size_t records) const {
     left -= std::min<std::size_t>(left, asks.back().after);
   }
   for (const match& m : waiting_) {
-    const neighbourhood home = s.home_of(m.view());
-    const ulid* const seen = s.last_shown(home);
-    if (seen != nullptr && m.id <= *seen) continue;
+    if (s.is_behind_output(m.view())) continue;
     const std::size_t wanted = s.q.context.before + behind;
     if (!asks.empty() && (wanted > left || asks.size() >= asks_max)) break;
-    asks.push_back({home, m.id, s.q.context.before, behind});
+    asks.push_back({s.home_of(m.view()), m.id, s.q.context.before, behind});
     left -= std::min(left, wanted);
   }
   return asks;
@@ -183,31 +204,47 @@ bool context_writer::advance(std::string& out) {
     }
     if (waiting_.empty()) return false;
     const match& m = waiting_.front();
-    const ulid* seen = s.last_shown(s.home_of(m.view()));
-    const bool shown = seen != nullptr && m.id <= *seen;  // as a neighbour that matched
-    const bool wanted = !shown && s.matches < s.q.limit && !s.is_erased(m.view());
-    if (wanted && !begin_group(m, out)) return false;
+    const bool wanted =
+        !s.printed_early.contains(m.view()) && s.matches < s.q.limit && !s.is_erased(m.view());
+    if (wanted && s.is_behind_output(m.view())) {
+      write_alone(m, out);
+    } else if (wanted && !begin_group(m, out)) {
+      return false;
+    }
     waiting_bytes_ -= sizeof(match) + m.text.size();
     waiting_.pop_front();
   }
   return true;
 }
 
+// The lines around this match have been written without it. It has the same ID as one of them, or
+// the finder did not have it.
+void context_writer::write_alone(const match& m, std::string& out) {
+  state& s = *state_;
+  s.writer.append_gap(out);
+  s.write_match(out, m.view());
+  ++s.matches;
+  s.resume_at.reset();
+}
+
 bool context_writer::begin_group(const match& m, std::string& out) {
   state& s = *state_;
   s.forget(m.id);
-  s.where = s.home_of(m.view());
+  const neighbourhood home = s.home_of(m.view());
+  const bool resumes = s.resume_at == m.id && s.where == home;
+  if (!resumes) s.resume_at.reset();
+  s.where = home;
   const ulid* const seen = s.last_shown(s.where);
   std::vector<record_place> before;
   ulid from = m.id;
-  while (before.size() < s.q.context.before) {
-    const auto place = s.near.previous(s.where, from);
+  while (!resumes && before.size() < s.q.context.before) {
+    const auto place = s.neighbour(from, context_side::before, m.id);
     if (!place && s.near.waits()) return false;
     if (!place || (seen != nullptr && place->id <= *seen)) break;
     before.push_back(*place);
     from = place->id;
   }
-  if (s.any) s.writer.append_gap(out);
+  if (s.any && !resumes) s.writer.append_gap(out);
   for (auto place = before.rbegin(); place != before.rend(); ++place) {
     if (const auto r = s.near.view(s.where, *place)) s.write_context(out, *r);
   }
@@ -217,6 +254,8 @@ bool context_writer::begin_group(const match& m, std::string& out) {
   s.note_shown(m.id);
   s.after_left = s.q.context.after;
   s.group_matches = 1;
+  s.group_matches_max = 1 + (printed_early_max - s.printed_early.size()) / group_share_divisor;
+  s.resume_at.reset();
   s.open = true;
   return true;
 }
@@ -229,14 +268,21 @@ bool context_writer::go_on(std::string& out) {
     s.open = false;
     return true;
   }
-  const auto place = s.near.next(s.where, s.ahead.empty() ? s.last : s.ahead.back().id);
+  const auto place =
+      s.neighbour(s.ahead.empty() ? s.last : s.ahead.back().id, context_side::after, s.last);
   if (!place && s.near.waits()) return false;
   s.open = false;
   const auto r = place ? s.near.view(s.where, *place) : std::nullopt;
   if (r && s.is_match(*r)) {
     const match m(*r);
+    if (!s.ahead.empty()) s.note_shown(s.ahead.back().id);
     s.show_ahead(out);
+    if (s.group_matches == s.group_matches_max) {
+      s.resume_at = m.id;
+      return true;
+    }
     s.write_match(out, m.view());
+    s.printed_early.add(m.view());
     ++s.matches;
     ++s.group_matches;
     s.after_left = s.q.context.after;

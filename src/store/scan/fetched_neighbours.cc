@@ -15,6 +15,7 @@ constexpr auto reach_ms = static_cast<std::uint64_t>(context_reach.count());
 
 void fetched_neighbours::begin_round(std::vector<neighbour_ask> asks) {
   areas_.clear();
+  stopped_.clear();
   waits_ = false;
   asks_ = std::move(asks);
   // As if there were nothing else: each source draws the limits in, to what it is known to have
@@ -22,7 +23,8 @@ void fetched_neighbours::begin_round(std::vector<neighbour_ask> asks) {
   for (const neighbour_ask& a : asks_) areas_[a.of].known.push_back({ulid_min, ulid_max});
 }
 
-void fetched_neighbours::learn(const std::vector<batch>& records) {
+void fetched_neighbours::learn(const std::vector<batch>& records,
+                               const std::vector<neighbour_stop>& stops) {
   std::map<neighbourhood, std::set<ulid>> theirs;
   const bool all = !asks_.empty() && asks_.front().of.all();
   const auto keep = [&](const neighbourhood& of, const record_view& r) {
@@ -45,8 +47,10 @@ void fetched_neighbours::learn(const std::vector<batch>& records) {
     });
   }
   std::map<neighbourhood, std::size_t> number;
+  std::vector<interval*> intervals;  // There is one for each ask.
   for (const neighbour_ask& a : asks_) {
     interval& known = areas_[a.of].known[number[a.of]++];
+    intervals.push_back(&known);
     const std::set<ulid>& ids = theirs[a.of];
     // Its nearest so many are here: beyond the last of them it may hold others. Where there are
     // fewer, it was asked for one more as far from here as so many can reach, and no farther.
@@ -62,6 +66,20 @@ void fetched_neighbours::learn(const std::vector<batch>& records) {
     const std::uint64_t back = a.before * reach_ms;
     if (n < a.before) low = ulid::lowest(a.id.ms() > back ? a.id.ms() - back : 0);
     known.low = std::max(known.low, low);
+  }
+  for (const neighbour_stop& stop : stops) {
+    if (stop.ask >= asks_.size()) continue;
+    stopped_.emplace(stop.ask, stop.side);
+    interval& known = *intervals[stop.ask];
+    if (stop.side == context_side::after) known.high = std::min(known.high, stop.id);
+    if (stop.side == context_side::before) known.low = std::max(known.low, stop.id);
+  }
+}
+
+void fetched_neighbours::give_up_if_stopped(const neighbourhood& source, const ulid& origin,
+                                            context_side side) {
+  for (const auto& [ask, stopped_side] : stopped_) {
+    if (stopped_side == side && asks_[ask].id == origin && asks_[ask].of == source) waits_ = false;
   }
 }
 
@@ -124,7 +142,8 @@ std::optional<record_view> fetched_neighbours::view(const neighbourhood& of,
 }
 
 bool give_neighbours(neighbour_finder& finder, const std::vector<neighbour_ask>& asks,
-                     std::size_t bytes_max, std::vector<batch>& out) {
+                     std::size_t bytes_max, std::vector<batch>& out,
+                     std::vector<neighbour_stop>& stops) {
   std::set<std::pair<neighbourhood, ulid>> given;
   std::size_t bytes = 0;
   const auto give = [&](const neighbourhood& of, const record_place& at) {
@@ -136,21 +155,21 @@ bool give_neighbours(neighbour_finder& finder, const std::vector<neighbour_ask>&
     out.back().add(*r);
     bytes += r->text.size() + sizeof(ulid);
   };
-  for (const neighbour_ask& a : asks) {
-    ulid from = a.id;
-    for (std::uint32_t n = 0; n < a.before && bytes < bytes_max; ++n) {
-      const auto place = finder.previous(a.of, from);
+  const auto walk = [&](std::uint32_t ask, context_side side, std::uint32_t records) {
+    const neighbourhood& source = asks[ask].of;
+    ulid from = asks[ask].id;
+    for (std::uint32_t n = 0; n < records && bytes < bytes_max; ++n) {
+      const bool forwards = side == context_side::after;
+      const auto place = forwards ? finder.next(source, from) : finder.previous(source, from);
+      if (const auto stop = finder.stopped_at()) stops.push_back({ask, side, *stop});
       if (!place) break;
-      give(a.of, *place);
+      give(source, *place);
       from = place->id;
     }
-    from = a.id;
-    for (std::uint32_t n = 0; n < a.after && bytes < bytes_max; ++n) {
-      const auto place = finder.next(a.of, from);
-      if (!place) break;
-      give(a.of, *place);
-      from = place->id;
-    }
+  };
+  for (std::uint32_t ask = 0; ask < asks.size(); ++ask) {
+    walk(ask, context_side::before, asks[ask].before);
+    walk(ask, context_side::after, asks[ask].after);
     if (bytes >= bytes_max) return false;
   }
   return true;

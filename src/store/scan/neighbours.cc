@@ -1,6 +1,7 @@
 #include "store/scan/neighbours.h"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 
 #include "oklog/base/hash.h"
@@ -16,8 +17,9 @@ namespace {
 constexpr std::size_t open_blocks_max = 256;
 constexpr std::size_t label_sources_max = 100'000;
 constexpr std::size_t open_text_max = 8 * 1024 * 1024;
-// In the order of all records as many blocks may lie side by side as there are topics.
-constexpr std::size_t all_blocks_max = 4096;
+// Many blocks can overlap: one for each topic, or a whole queue if some of its lines are late. The
+// limit on blocks is this much higher for them.
+constexpr std::size_t overlap_factor = 64;
 // Costs in single lines of a columnar block: to open it, and to assemble its whole text.
 constexpr unsigned opening_cost = 16;
 constexpr unsigned whole_text_cost = 48;
@@ -61,9 +63,11 @@ std::uint64_t context_source(std::uint64_t stream, const label_set* labels, bool
   return hash | process_sources_min;
 }
 
-neighbours::neighbours(const query& q, std::vector<block_ref> blocks, std::uint64_t reaches)
+neighbours::neighbours(const query& q, std::vector<block_ref> blocks, std::uint64_t reaches,
+                       std::size_t blocks_max)
     : q_(q),
       reach_ms_(reaches * static_cast<std::uint64_t>(context_reach.count())),
+      blocks_max_(blocks_max),
       blocks_(std::move(blocks)),
       failed_(blocks_.size()) {
   std::map<std::string, std::vector<std::size_t>> by_topic;
@@ -138,6 +142,33 @@ bool neighbours::may_hold(const neighbourhood& of, const block_ref& ref) {
   return std::ranges::binary_search(sources->second, of.stream);
 }
 
+// Reads the block's IDs only once, because the cache of open blocks may be too small for a queue.
+bool neighbours::has_source(const neighbourhood& source, std::size_t block) {
+  auto known = block_sources_.find(block);
+  if (known == block_sources_.end()) {
+    const open_block* const b = open(block);
+    if (b == nullptr) return true;
+    std::set<std::uint64_t> sources;
+    for (const id_run& run : b->columns.runs) {
+      if (!sources.insert(run.stream).second && b->columns.topics.size() == 1) continue;
+      sources.insert(source_of(b->columns.topics[run.topic], run.stream, b->labels));
+    }
+    if (block_sources_.size() >= blocks_max_ * overlap_factor) block_sources_.clear();
+    known = block_sources_.try_emplace(block, sources.begin(), sources.end()).first;
+  }
+  return std::ranges::binary_search(known->second, source.stream);
+}
+
+neighbours::block_use neighbours::plan_use(const neighbourhood& source, std::size_t block,
+                                           const ulid& id, examined_blocks& examined) {
+  if (++examined.all > blocks_max_ * overlap_factor) return block_use::stop;
+  if (source.all()) return block_use::search;
+  const block_ref& ref = blocks_[block];
+  const bool overlaps = ref.min <= id && id <= ref.max;
+  if (overlaps && !ref.streams && !has_source(source, block)) return block_use::skip;
+  return ++examined.searched > blocks_max_ ? block_use::stop : block_use::search;
+}
+
 const std::vector<neighbours::placed_run>& neighbours::ordered_runs(open_block& b,
                                                                     const neighbourhood& of) {
   const bool by_stream = !of.all();
@@ -193,14 +224,20 @@ void neighbours::look_into(const neighbourhood& of, std::size_t block, std::uint
 std::optional<record_place> neighbours::next(const neighbourhood& of, const ulid& id) {
   const row& r = row_of(of);
   std::optional<record_place> best;
-  std::size_t looked = 0;
+  examined_blocks looked;
+  stopped_at_.reset();
   const auto begin = std::upper_bound(r.highest.begin(), r.highest.end(), id);
   for (auto i = static_cast<std::size_t>(begin - r.highest.begin()); i < r.by_min.size(); ++i) {
     const std::size_t block = r.by_min[i];
     const block_ref& ref = blocks_[block];
-    if (ref.min.ms() > id.ms() + reach_ms_ || (best && best->id < ref.min)) break;
+    if (ref.min.ms() > id.ms() + reach_ms_ || (best && best->id <= ref.min)) break;
     if (ref.max <= id || !may_hold(of, ref)) continue;
-    if (++looked > (of.all() ? all_blocks_max : context_blocks_max)) break;
+    const block_use use = plan_use(of, block, id, looked);
+    if (use == block_use::skip) continue;
+    if (use == block_use::stop) {
+      stopped_at_ = std::max(id, ref.min);
+      return std::nullopt;
+    }
     look_into(of, block, id.ms(), true, [&](const id_run& run, std::uint32_t first) {
       if (last_of(run) <= id) return;
       const std::uint64_t skip = id < first_of(run) ? 0 : id.seq() + 1 - run.seq;
@@ -215,14 +252,20 @@ std::optional<record_place> neighbours::next(const neighbourhood& of, const ulid
 std::optional<record_place> neighbours::previous(const neighbourhood& of, const ulid& id) {
   const row& r = row_of(of);
   std::optional<record_place> best;
-  std::size_t looked = 0;
+  examined_blocks looked;
+  stopped_at_.reset();
   const auto end = std::lower_bound(r.lowest.begin(), r.lowest.end(), id);
   for (auto i = static_cast<std::size_t>(end - r.lowest.begin()); i-- > 0;) {
     const std::size_t block = r.by_max[i];
     const block_ref& ref = blocks_[block];
-    if (ref.max.ms() < below(id.ms(), reach_ms_) || (best && ref.max < best->id)) break;
+    if (ref.max.ms() < below(id.ms(), reach_ms_) || (best && ref.max <= best->id)) break;
     if (id <= ref.min || !may_hold(of, ref)) continue;
-    if (++looked > (of.all() ? all_blocks_max : context_blocks_max)) break;
+    const block_use use = plan_use(of, block, id, looked);
+    if (use == block_use::skip) continue;
+    if (use == block_use::stop) {
+      stopped_at_ = std::min(id, ref.max);
+      return std::nullopt;
+    }
     look_into(of, block, id.ms(), false, [&](const id_run& run, std::uint32_t first) {
       if (id <= first_of(run)) return;
       const std::uint64_t skip = last_of(run) < id ? run.count - 1 : id.seq() - 1 - run.seq;
@@ -350,8 +393,8 @@ std::optional<record_view> neighbours::view(const neighbourhood&, const record_p
 }
 
 std::unique_ptr<neighbour_finder> find_in_blocks(const query& q, std::vector<block_ref> blocks,
-                                                 std::uint64_t reaches) {
-  return std::make_unique<neighbours>(q, std::move(blocks), reaches);
+                                                 std::uint64_t reaches, std::size_t blocks_max) {
+  return std::make_unique<neighbours>(q, std::move(blocks), reaches, blocks_max);
 }
 
 }  // namespace oklog

@@ -22,12 +22,15 @@ namespace oklog {
 class neighbours final : public neighbour_finder {
  public:
   // `q` outlives it. At most `reaches` times context_reach away.
-  neighbours(const query& q, std::vector<block_ref> blocks, std::uint64_t reaches = 1);
+  neighbours(const query& q, std::vector<block_ref> blocks, std::uint64_t reaches,
+             std::size_t blocks_max);
 
-  // Of the context_blocks_max nearest blocks that may have the stream. One that cannot be read is
-  // passed over and noted; record_place::block is an index into the blocks given.
+  // Of the `blocks_max` nearest blocks that may have the stream; nothing if another block may have
+  // a nearer record. One that cannot be read is passed over and noted; record_place::block is an
+  // index into the blocks given.
   std::optional<record_place> next(const neighbourhood& of, const ulid& id) override;
   std::optional<record_place> previous(const neighbourhood& of, const ulid& id) override;
+  std::optional<ulid> stopped_at() const override { return stopped_at_; }
   std::optional<record_view> view(const neighbourhood& of, const record_place& at) override;
   std::vector<std::string> take_failures() override { return std::exchange(failures_, {}); }
 
@@ -57,6 +60,15 @@ class neighbours final : public neighbour_finder {
     std::vector<std::uint32_t> begins;  // of its records
     unsigned line_costs = 0;            // of the single lines that were assembled
   };
+  struct examined_blocks {
+    std::size_t all = 0;
+    std::size_t searched = 0;
+  };
+  enum class block_use { search, skip, stop };
+  // Decides what to do with the next block in a search from `id`, and counts it.
+  block_use plan_use(const neighbourhood& source, std::size_t block, const ulid& id,
+                     examined_blocks& examined);
+  bool has_source(const neighbourhood& source, std::size_t block);
   void add_row(const std::string& topic, std::vector<std::size_t> blocks);
   const row& row_of(const neighbourhood& of) const;
   open_block* open(std::size_t block);
@@ -75,10 +87,14 @@ class neighbours final : public neighbour_finder {
 
   const query& q_;
   const std::uint64_t reach_ms_;
+  const std::size_t blocks_max_;
+  std::optional<ulid> stopped_at_;
   std::vector<block_ref> blocks_;
   std::map<std::string, row, std::less<>> rows_;
   // The ascending sources of each list of streams, for the topic that was asked for.
   std::map<std::pair<const stream_list*, std::string>, std::vector<std::uint64_t>> sources_;
+  // The sorted streams and sources of blocks that have no list of streams.
+  std::unordered_map<std::size_t, std::vector<std::uint64_t>> block_sources_;
   std::unordered_map<labels_ptr, std::uint64_t> source_of_labels_;  // 0: the stream itself
   std::unordered_map<std::size_t, std::list<std::pair<std::size_t, open_block>>::iterator> where_;
   std::list<std::pair<std::size_t, open_block>> open_;  // the last used one first

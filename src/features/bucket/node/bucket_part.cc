@@ -134,7 +134,7 @@ env::awaitable<api::near_answer> bucket_part::give_near(api::part_ask what,
   bucket::found_neighbours found = co_await std::move(finding);
   co_await visit_.excuse_expired(*around);
   visit_.note(around->covered());
-  api::near_answer got{std::move(found.records), {}, found.cut};
+  api::near_answer got{std::move(found.records), {}, found.cut, std::move(found.stops)};
   if (got.cut) got.covered.add_missing(gap_kind::context_limit, std::string(api::near_cut));
   co_return std::move(got);
 }

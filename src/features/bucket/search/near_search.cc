@@ -56,6 +56,10 @@ env::awaitable<found_neighbours> near_search::find(std::vector<neighbour_ask> as
       bytes += records.bytes() + std::size_t{records.records()} * sizeof(ulid);
       all.records.push_back(std::move(records));
     }
+    for (neighbour_stop stop : found->stops) {
+      stop.ask += static_cast<std::uint32_t>(begin);
+      all.stops.push_back(stop);
+    }
     all.cut = found->cut;
     begin += count;
   }
@@ -103,7 +107,7 @@ near_search::attempt near_search::try_with_held(const asks_type& asks, std::size
   const auto finder =
       find_in_blocks(q_, list_blocks(ids_near(asks), probe, absents), reaches_of(asks));
   attempt a;
-  a.found.cut = !give_neighbours(*finder, asks, bytes_max, a.found.records);
+  a.found.cut = !give_neighbours(*finder, asks, bytes_max, a.found.records, a.found.stops);
   a.failures = finder->take_failures();
   std::vector<absent> missed;
   missed.reserve(misses.size());

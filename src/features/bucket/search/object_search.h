@@ -39,6 +39,7 @@ struct search_span {
 struct found_neighbours {
   std::vector<batch> records;  // In the format of give_neighbours().
   bool cut = false;            // True if records were omitted because they were too large.
+  std::vector<neighbour_stop> stops;
 };
 
 class object_search final : public node::block_supply {
