@@ -20,6 +20,7 @@ struct memory_limits {
   std::size_t streams = streams_max;
   std::size_t stream_queue = stream_queue_max;          // Bytes queued for each stream.
   std::size_t stream_shared = stream_shared_max;        // Bytes queued for all streams together.
+  std::size_t stream_memory = stream_memory_default;    // Lines that each stream remembers.
   std::size_t pushed = std::size_t{256} * 1024 * 1024;  // Bytes of pushed text in flight.
   std::size_t rules = alert_rules_max;                  // The maximum number of alert rules.
   std::size_t rule_queries = 8;  // Concurrent alert queries, each for short and long time ranges.
@@ -43,6 +44,7 @@ inline memory_limits limits_for(std::uint64_t total) {
   lower(m.streams, total / (16 * mib), 4);
   lower(m.stream_queue, total / 256, mib / 4);
   lower(m.stream_shared, total / 16, 4 * mib);
+  lower(m.stream_memory, total / 2048, 250'000);
   lower(m.pushed, total / 4, 64 * mib);             // The largest request must always fit.
   lower(m.rules, total / (448 * mib / 1024), 100);  // A "1 GB" machine reports less than 1 GiB.
   lower(m.rule_queries, total / (112 * mib), 2);

@@ -13,6 +13,8 @@ struct rule_piece : api::records_piece {
   // The address of a running ingester whose live stream cannot be read, if any. It is set only in
   // chunks that have a coverage summary.
   std::string unfollowed;
+  // True if the records are stored lines that are read again because a query was partial.
+  bool retried = false;
 };
 
 class rule_source {

@@ -59,7 +59,8 @@ constexpr duration losses_every = std::chrono::seconds(1);
 env::awaitable<result<>> process::impl::open() {
   CO_TRY(co_await tls_.files().open());
   const auto measure = [this] { return limits_for(env::look_at_memory(env_.fs).total); };
-  const memory_limits room = co_await env::offload(env_.loop, measure);
+  memory_limits room = co_await env::offload(env_.loop, measure);
+  room.stream_memory = std::min(room.stream_memory, config_.stream_memory_max);
   live_.limit(room.stream_shared);
   const std::string& home = config_.store ? config_.st.log.path : config_.in.path;
   CO_TRY(co_await open_erasures(home));

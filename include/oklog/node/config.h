@@ -111,6 +111,8 @@ struct oidc_options {
   std::string ca_file;  // for the issuer's certificate; empty: the system's authorities
 };
 
+inline constexpr std::size_t stream_memory_default = 1'000'000;
+
 struct config {
   bool ingest = false;
   bool store = false;
@@ -125,7 +127,7 @@ struct config {
   std::string site;  // what may fail as a whole, such as a zone; or empty
   // A live stream remembers this many of the lines that it has sent, to avoid repeating them.
   // Beyond that, it reports the time range in which lines may be missing or repeated (rule K46).
-  std::size_t stream_memory_max = 1'000'000;
+  std::size_t stream_memory_max = stream_memory_default;
   gossip_options gossip;
   access_options access;
   oidc_options oidc;

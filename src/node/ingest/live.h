@@ -51,6 +51,7 @@ class live_watcher {
   // Some of what is not older than `from` did not come here.
   void note_missed(const ulid& from);
   bool missed() const { return missed_.has_value(); }
+  const std::optional<ulid>& missed_from() const { return missed_; }
   // From where on; it is for the caller now.
   std::optional<ulid> take_missed() { return std::exchange(missed_, std::nullopt); }
   // Called once, at the moment when the queue runs over: its owner may be waiting elsewhere, for

@@ -97,6 +97,7 @@ env::awaitable<void> lines_writer::end(const coverage& covered, const query_stat
 
 // Returns an empty line unless the coverage has changed.
 std::string lines_writer::heartbeat(boot_time now, const stream_state& is) {
+  if (!q_.summary_line) return {};
   due_ = now + stream_heartbeat_every;
   std::string line = coverage_line(is.with_late());
   if (line == reported_) return "\n";
@@ -140,6 +141,7 @@ class blocks_writer final : public answer_writer {
   env::awaitable<void> end(const coverage& covered, const query_stats& stats,
                            result<> sent) override;
   void send_keep_alives(bool yes) override;
+  bool accepts_repeats() const override { return true; }
   packer_maker packer() const override { return make_block_packer; }
   bool heartbeat_due(boot_time now) const override { return heartbeats_.due(now); }
   std::string heartbeat(boot_time now, const stream_state& is) override {

@@ -45,6 +45,10 @@ class stream_writer {
   virtual env::awaitable<result<>> write(std::string_view piece) = 0;
   // Sets whether keep-alives are sent while a search finds nothing.
   virtual void send_keep_alives(bool yes) = 0;
+  // Returns true if the reader removes duplicates itself, so a repeat is better than a gap.
+  virtual bool accepts_repeats() const { return false; }
+  // Sets whether the next lines come from a range of stored lines that is being read again.
+  virtual void set_retrying(bool) {}
 
   // Returns a factory, because each thread of a search needs its own formatter.
   virtual packer_maker packer() const = 0;

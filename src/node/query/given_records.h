@@ -1,28 +1,75 @@
-// The records that a stream has given out lately: what comes in twice, from an ingester and from a
-// store, is shown once. The youngest are known. One at a time, on the loop or the pool.
+// Remembers the records that a stream has sent, so that a record that arrives again, from an
+// ingester or from a store, is shown only once (rule K46). Only one thread may use it at a time.
+//
+// Each record takes about 10 bytes, because only a hash of its ID and text is kept. Ranges of
+// sequence numbers would not be enough: a search matches scattered lines, pushed lines have hashed
+// sequence numbers, and two records may share an ID (rule K1).
 #pragma once
 
-#include <set>
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <unordered_set>
 #include <utility>
+#include <vector>
 
 #include "oklog/base/hash.h"
-#include "oklog/record/batch.h"
+#include "oklog/base/ulid.h"
 
 namespace oklog::node {
 
-inline constexpr std::size_t given_records_max = 64 * 1024;
-
 class given_records {
  public:
-  // False where it is known already.
-  bool add(const record_view& r) {
-    if (!known_.emplace(r.id, xxh3_64(r.text)).second) return false;
-    if (known_.size() > given_records_max) known_.erase(known_.begin());
+  // Nothing is forgotten until more than `records_max` records have been added.
+  explicit given_records(std::size_t records_max)
+      : group_size_(std::max<std::size_t>(1, (records_max + groups_max - 1) / groups_max)) {}
+
+  // Returns false if the record is already known.
+  bool add(const ulid& id, std::string_view text) {
+    const std::uint64_t hash = xxh3_64(text, id.hi * 0x9e3779b97f4a7c15 + id.lo);
+    const auto has_record = [&](const group& g) {
+      return g.min <= id && id <= g.max && std::ranges::binary_search(g.hashes, hash);
+    };
+    if (std::ranges::any_of(groups_, has_record) || !newest_.insert(hash).second) return false;
+    newest_min_ = std::min(newest_min_, id);
+    newest_max_ = std::max(newest_max_, id);
+    if (newest_.size() == group_size_) close_group();
     return true;
   }
 
+  // Returns the highest ID that has been forgotten, if any. add() is exact for all later IDs.
+  const std::optional<ulid>& forgotten_to() const { return forgotten_to_; }
+  bool may_have_forgotten(const ulid& id) const { return forgotten_to_ && id <= *forgotten_to_; }
+
  private:
-  std::set<std::pair<ulid, std::uint64_t>> known_;  // equal ids may be of two records (rule K1)
+  static constexpr std::size_t groups_max = 32;
+
+  // Holds records that were added one after another, and that are forgotten together.
+  struct group {
+    ulid min;
+    ulid max;
+    std::vector<std::uint64_t> hashes;  // These are sorted.
+  };
+
+  void close_group() {
+    std::vector<std::uint64_t> hashes(newest_.begin(), newest_.end());
+    std::ranges::sort(hashes);
+    newest_.clear();
+    groups_.push_back({std::exchange(newest_min_, ulid_max), std::exchange(newest_max_, ulid_min),
+                       std::move(hashes)});
+    if (groups_.size() <= groups_max) return;
+    const auto oldest = std::ranges::min_element(groups_, {}, &group::max);
+    forgotten_to_ = std::max(forgotten_to_.value_or(ulid_min), oldest->max);
+    groups_.erase(oldest);
+  }
+
+  std::size_t group_size_;
+  std::vector<group> groups_;
+  std::unordered_set<std::uint64_t> newest_;  // These records are not in a group yet.
+  ulid newest_min_ = ulid_max;
+  ulid newest_max_ = ulid_min;
+  std::optional<ulid> forgotten_to_;
 };
 
 }  // namespace oklog::node

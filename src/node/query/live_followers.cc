@@ -17,6 +17,8 @@ constexpr duration follow_rest_first = std::chrono::milliseconds(100);
 constexpr duration follow_rest_max = std::chrono::seconds(5);
 // Lines that were in flight when a connection broke may have been received this much earlier.
 constexpr std::chrono::milliseconds look_back = std::chrono::seconds(2);
+// A new ingester may receive lines for this long before all nodes have heard of it.
+constexpr duration join_delay_max = std::chrono::minutes(1);
 
 // `ms` is by the ingester's clock, which may be minutes behind ours, and may jump back.
 ulid shortly_before(std::uint64_t ms) {
@@ -79,7 +81,11 @@ env::awaitable<void> live_followers::update() {
     env_.log.info("stopped following an ingester that has left", {{"ingester", at->first}});
     outdated_.erase(at->first);
     lack_added_.erase(at->first);
-    if (dead_at(at->first)) died_.insert(at->first);
+    if (dead_at(at->first)) {
+      died_.insert(at->first);
+    } else {
+      note_gap(at->first, at->second->at.since);  // The stores may have its last lines.
+    }
     gone.emplace_back(at->first, std::move(at->second));
     at = followers_.erase(at);
   }
@@ -93,6 +99,10 @@ env::awaitable<void> live_followers::update() {
       f->at = back->second;
       f->lost = true;
       gone_.erase(back);
+    } else if (!first_) {
+      // The stores may already have lines that it received before this node heard of it.
+      const auto ms = std::max<std::int64_t>(unix_ms(env_.clock.now() - join_delay_max), 0);
+      f->joined_since = std::max(begun_.since, ulid::lowest(static_cast<std::uint64_t>(ms)));
     }
     f->tasks.spawn(follow(address, *f));
   }
@@ -130,16 +140,27 @@ env::awaitable<void> live_followers::until_followed() {
   }
 }
 
-void live_followers::add_missing(coverage& covered) const {
-  std::set<std::string> who = died_;
-  for (const auto& [address, f] : followers_) {
-    if (f->tried && f->lost) who.insert(address);
+void live_followers::add_missing(coverage& covered, bool with_absent) const {
+  std::map<std::string, std::uint64_t> missing_since;
+  for (const std::string& address : died_) {
+    const auto gone = gone_.find(address);
+    missing_since[address] = (gone != gone_.end() ? gone->second : begun_).since.ms();
   }
-  for (const std::string& address : who) {
+  for (const cluster::member& m : members_.all()) {
+    if (!with_absent || m.state != cluster::state::dead) continue;
+    const auto gone = gone_.find(format(m.data.api()));
+    if (gone == gone_.end() || m.data.api() == members_.self().data.api()) continue;
+    missing_since[gone->first] = gone->second.since.ms();
+  }
+  for (const auto& [address, f] : followers_) {
+    if (f->tried && f->lost) missing_since[address] = f->at.since.ms();
+  }
+  for (const auto& [address, from_ms] : missing_since) {
     covered.add_missing(
-        gap_kind::node_failed,
-        "ingester " + address +
-            " cannot be reached. Its lines will be shown when it is reachable again");
+        {.kind = gap_kind::node_failed,
+         .text = "ingester " + address +
+                 " cannot be reached. Its lines will be shown when it is reachable again",
+         .from_ms = from_ms});
   }
   for (const std::string& gap : skipped_) covered.add_missing(gap_kind::node_failed, gap);
   for (const std::string& address : outdated_) {
@@ -231,6 +252,7 @@ env::awaitable<result<>> live_followers::read(std::string address, follower& f) 
   f.tried = true;
   tried_.notify();
   if (std::exchange(f.lost, false)) note_gap(address, resumed.since);
+  if (const auto since = std::exchange(f.joined_since, std::nullopt)) into_.note_missed(*since);
   while (true) {
     CO_TRY_LET(auto frame, co_await answer.next());
     if (!frame) co_return result<>{};

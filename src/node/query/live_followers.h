@@ -11,6 +11,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -40,7 +41,8 @@ class live_followers {
   // Those that were followed and are not heard now, be it that they have died: where one lives
   // behind a cut, what it takes in is missing for now. And what was missed for longer than gap_max:
   // that is missing for good.
-  void add_missing(coverage& covered) const;
+  // If `with_absent` is true, this includes ingesters that were already down at the start.
+  void add_missing(coverage& covered, bool with_absent) const;
   void add_late(stream_state& is) const;
   // The address of an ingester that is in service and cannot be followed; empty if there is none.
   std::string unfollowed() const;
@@ -56,6 +58,7 @@ class live_followers {
     bool history = false;  // ask for what came since then
     bool lost = false;     // it was followed, and then not
     position at;
+    std::optional<ulid> joined_since;  // If it is new, the stores are queried from this ID.
     env::task_group tasks;
   };
   env::awaitable<void> update();

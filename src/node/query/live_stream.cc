@@ -11,17 +11,15 @@ namespace oklog::node {
 
 namespace {
 
-// The stream remembers history lines with timestamps up to this long before its start, because they
-// may arrive again live from a node whose clock is behind.
-constexpr std::chrono::milliseconds clocks_apart = std::chrono::minutes(5);
 constexpr duration catch_up_again = std::chrono::seconds(1);
-constexpr int catch_up_rounds = 8;      // The most rounds without a pause.
-constexpr unsigned catch_up_tries = 2;  // The retries if some nodes did not respond.
-constexpr duration catch_up_after = std::chrono::seconds(10);
+constexpr int catch_up_rounds = 8;  // The most rounds without a pause.
+// A line that a query has found may still arrive from its ingester for this long.
+constexpr duration overlap_time = std::chrono::minutes(1);
 
-ulid young_since(wall_time begun) {
-  const std::int64_t ms = unix_ms(begun) - clocks_apart.count();
-  return ulid::lowest(static_cast<std::uint64_t>(std::max<std::int64_t>(ms, 0)));
+// Returns the highest ID that a line can have if it is already stored at this time.
+ulid highest_stored_at(wall_time now) {
+  const auto ms = static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(now), 0));
+  return ulid::highest(std::min(ms + clock_skew_max_ms, ulid::ms_max));
 }
 
 }  // namespace
@@ -38,7 +36,13 @@ query endless(query q) {
 
 live_stream::live_stream(env::environment env, const inputs& from, const query& q, reader who,
                          stream_writer& to)
-    : env_(env), from_(from), q_(q), reader_(who), to_(to), watcher_(from.watcher) {
+    : env_(env),
+      from_(from),
+      q_(q),
+      reader_(who),
+      to_(to),
+      watcher_(from.watcher),
+      sent_(from.remembered_max) {
   watcher_.ask_only(q);
   watcher_.miss_when_full(who == reader::rule);
 }
@@ -48,7 +52,6 @@ api::breadth live_stream::breadth() const {
 }
 
 env::awaitable<result<>> live_stream::begin(std::size_t memory, history_sender own_history) {
-  const wall_time begun = env_.clock.now();  // The clock may be changed during the requests below.
   const coverage expected = expected_coverage(q_);
   query_stats stats;
   stats.nodes_queried = 1;
@@ -59,8 +62,7 @@ env::awaitable<result<>> live_stream::begin(std::size_t memory, history_sender o
   if (own_history) {
     CO_TRY(co_await own_history(memory));
   } else {
-    const ulid young = young_since(std::min(begun, env_.clock.now()));
-    CO_TRY(co_await send_history(q_, memory, young));
+    CO_TRY(co_await send_since(q_.from, memory, false));
   }
   co_return co_await catch_up(memory);
 }
@@ -69,6 +71,13 @@ env::awaitable<result<>> live_stream::begin(std::size_t memory, history_sender o
 coverage live_stream::expected_coverage(const query& q) const {
   if (breadth() == api::breadth::cluster) return from_.local.expected_coverage_from(q);
   return q.from_given ? from_.local.pin_all(q, breadth()).covered : coverage();
+}
+
+coverage live_stream::expected_coverage_since(const ulid& from) const {
+  query since = q_;
+  since.from = from;
+  since.from_given = true;
+  return expected_coverage(since);
 }
 
 // Once the history is sent, the stream no longer depends on the bucket, however old its start is.
@@ -87,9 +96,25 @@ stream_state live_stream::state() const {
   stream_state is;
   is.covered = coverage_after_history();
   if (from_.others != nullptr) {
-    from_.others->add_missing(is.covered);
+    // With a start time, the prediction above already includes the nodes that are down.
+    from_.others->add_missing(is.covered, !q_.from_given);
     from_.others->add_late(is);
     is.unfollowed = from_.others->unfollowed();
+  }
+  if (unread_) unread_->report(is.covered);
+  if (const auto& missed = watcher_.missed_from()) {
+    is.covered.add_missing({.kind = gap_kind::node_failed,
+                            .text = "the stream is still catching up on lines that it has missed",
+                            .from_ms = missed->ms()});
+  }
+  if (uncertain_) {
+    is.covered.add_missing(gap_kind::node_failed,
+                           "lines from " + format_ulid_time(uncertain_->first) + " to " +
+                               format_ulid_time(uncertain_->second) +
+                               " may be missing or repeated, because a stream remembers only its "
+                               "last " +
+                               std::to_string(from_.remembered_max) +
+                               " lines. Query that time range to see each line once");
   }
   if (unlabelled_) is.covered.add_unlabelled();
   const std::uint64_t late = from_.first.late();
@@ -98,17 +123,30 @@ stream_state live_stream::state() const {
   return is;
 }
 
-// Deduplicates lines from `remember` onwards. Returns false if some nodes did not respond.
-env::awaitable<result<bool>> live_stream::send_history(const query& q, std::size_t memory,
-                                                       ulid remember) {
-  const auto matches = from_.matches.read(q, match_form(), memory, breadth());
+void live_stream::note_uncertain(const ulid& from, const ulid& to) {
+  const auto [first, last] = uncertain_.value_or(std::pair(from, to));
+  uncertain_ = {std::min(first, from), std::max(last, to)};
+}
+
+// If `again` is true, the stream may already have sent some of these lines. It then leaves out the
+// lines that it may have forgotten, and reports their time range instead (rule K46).
+env::awaitable<result<coverage>> live_stream::send_stored(const query& q, std::size_t memory,
+                                                          bool again) {
+  const bool skips = again && skips_forgotten();
+  query asked = q;
+  if (skips && sent_.may_have_forgotten(q.from)) {
+    asked.from = std::min(q.to, *sent_.forgotten_to());
+    note_uncertain(q.from, asked.from);
+  }
+  const auto matches = from_.matches.read(asked, match_form(), memory, breadth());
   co_await matches->open();
   const std::unique_ptr<record_packer> packer = to_.packer()();
   const match_source::taker take = [&] {
     std::string piece;
     matches->take_records([&](const record_view& r) {
-      const bool fresh = r.id < remember || is_fresh(r);
-      return !fresh || packer->pack(piece, r) < scan_output_bytes_target;
+      const bool skipped = skips && sent_.may_have_forgotten(r.id);
+      if (skipped) note_uncertain(r.id, r.id);
+      return skipped || !is_fresh(r) || packer->pack(piece, r) < scan_output_bytes_target;
     });
     packer->finish(piece);
     return piece;
@@ -116,45 +154,84 @@ env::awaitable<result<bool>> live_stream::send_history(const query& q, std::size
   const result<> sent = co_await send_all(*matches, take, to_, to_.packs_on());
   co_await matches->finish();
   if (!sent) co_return sent.error();
+  overlap_until_ = env_.clock.boot() + overlap_time;
   unlabelled_ = unlabelled_ || matches->stats().unlabelled;
   coverage answered = matches->answered();
-  const bool complete = answered.state != coverage_state::partial;
-  if (complete) {
-    answered.state = coverage_state::full;
-    answered.missing.clear();
+  if (answered.on_disks_since) {
+    coverage notes = answered;  // `unread_` reports any gaps, for as long as they last.
+    notes.state = coverage_state::full;
+    notes.missing.clear();
+    old_history_.add(notes);
   }
-  if (answered.on_disks_since) old_history_.add(answered);
-  co_return complete;
+  co_return answered;
+}
+
+env::awaitable<result<>> live_stream::send_since(ulid from, std::size_t memory, bool again) {
+  query since = q_;
+  since.from = from;
+  // The prediction comes first, so that a node that returns during the query causes a retry.
+  const coverage expected =
+      expected_coverage_since(unread_ ? std::min(from, unread_->from()) : from);
+  CO_TRY_LET(const coverage found, co_await send_stored(since, memory, again));
+  if (found.state != coverage_state::partial) co_return result<>{};
+  if (!unread_) unread_.emplace();
+  const ulid to = std::max(from, highest_stored_at(env_.clock.now()));
+  unread_->add(from, to, found, expected, env_.clock.boot());
+  co_return result<>{};
+}
+
+void live_stream::check_unread() {
+  const boot_time now = env_.clock.boot();
+  if (!unread_ || retry_due_ || now < check_unread_at_) return;
+  check_unread_at_ = now + catch_up_again;
+  retry_due_ = unread_->is_due(expected_coverage_since(unread_->from()), now);
+}
+
+env::awaitable<result<>> live_stream::retry_unread(std::size_t memory) {
+  retry_due_ = false;
+  query range = q_;
+  range.from = unread_->from();
+  range.to = unread_->to();
+  const coverage expected = expected_coverage_since(range.from);
+  to_.set_retrying(true);
+  const result<coverage> found = co_await send_stored(range, memory, true);
+  to_.set_retrying(false);
+  if (!found) co_return found.error();
+  if (found->state == coverage_state::partial) {
+    unread_->add(range.from, range.to, *found, expected, env_.clock.boot());
+  } else {
+    unread_.reset();
+  }
+  co_return result<>{};
 }
 
 // Queries for the lines that were missed while an ingester was unreachable or the stream was busy.
-// If the reader keeps up, each round is shorter than the last. Retries are needed because, after a
-// network split, an ingester may return before the stores that have its lines.
+// If the reader keeps up, each round is shorter than the last. A round can be partial because,
+// after a network split, an ingester may return before the stores that have its lines.
 env::awaitable<result<>> live_stream::catch_up(std::size_t memory) {
   watcher_.miss_when_full(true);
   result<> good;
+  if (retry_due_) good = co_await retry_unread(memory);
   for (int round = 0; good && watcher_.missed() && round < catch_up_rounds; ++round) {
-    query missed = q_;
-    missed.from = *watcher_.take_missed();
-    if (q_.from_given) missed.from = std::max(missed.from, q_.from);
-    const auto complete = co_await send_history(missed, memory, missed.from);
-    if (!complete) good = complete.error();
-    if (complete && *complete) retries_ = 0;
-    if (!complete || *complete || retries_ >= catch_up_tries) continue;
-    retry_from_ = retry_from_ ? std::min(*retry_from_, missed.from) : missed.from;
-    retry_at_ = env_.clock.boot() + ++retries_ * catch_up_after;
+    ulid from = *watcher_.take_missed();
+    if (q_.from_given) from = std::max(from, q_.from);
+    good = co_await send_since(from, memory, true);
   }
   watcher_.miss_when_full(reader_ == reader::rule);
   co_return good;
 }
 
-// Packs the batch's matches that have not been sent yet. This runs on the pool.
+// Packs the batch's matches that have not been sent yet. This runs on the pool. Unless `may_repeat`
+// is true, a line that is older than the stream's memory is taken to be late rather than repeated.
 std::string live_stream::pack_matches(const batch& records, const erased_ptr& erased,
-                                      record_packer& packer) {
+                                      record_packer& packer, bool may_repeat) {
   std::string piece;
   const batch_candidates& among = watcher_.candidates();
   const bool all_known = for_matches(q_, erased, records, among, [&](const record_view& r) {
-    if (is_fresh(r)) packer.pack(piece, r);
+    const bool uncertain = may_repeat && sent_.may_have_forgotten(r.id);
+    if (!is_fresh(r)) return;
+    if (uncertain) note_uncertain(r.id, r.id);
+    packer.pack(piece, r);
   });
   packer.finish(piece);
   unlabelled_ = unlabelled_ || !all_known;
@@ -166,6 +243,7 @@ env::awaitable<result<>> live_stream::send_live(
   result<> good;
   const std::unique_ptr<record_packer> packer = to_.packer()();
   to_.send_keep_alives(false);  // Heartbeats replace them from now on.
+  bool reported_unread = false;
   while (good) {
     const auto records = co_await watcher_.next_within(catch_up_again);
     const bool stopped = co_await env::is_cancelled();
@@ -173,17 +251,23 @@ env::awaitable<result<>> live_stream::send_live(
     std::string piece;
     if (records) {
       const erased_ptr erased = from_.matches.erased();
-      const auto match = [&] { piece = pack_matches(*records, erased, *packer); };
+      const bool overlaps = watcher_.missed() || env_.clock.boot() < overlap_until_;
+      const bool may_repeat = overlaps && skips_forgotten();
+      const auto match = [&] { piece = pack_matches(*records, erased, *packer, may_repeat); };
       co_await env::offload(env_.loop, match, to_.packs_on());
     }
-    if (to_.heartbeat_due(env_.clock.boot())) piece += to_.heartbeat(env_.clock.boot(), state());
     if (!piece.empty()) good = co_await to_.write(piece);
-    const bool retry = retry_from_ && env_.clock.boot() >= retry_at_;
-    if (retry) watcher_.note_missed(*std::exchange(retry_from_, std::nullopt));
-    if (!good || !watcher_.missed()) continue;
-    to_.send_keep_alives(true);
-    good = co_await on_missed();
-    to_.send_keep_alives(false);
+    check_unread();
+    if (good && has_work()) {
+      to_.send_keep_alives(true);
+      good = co_await on_missed();
+      to_.send_keep_alives(false);
+    }
+    const bool has_new_gap = unread_ && !reported_unread;
+    reported_unread = unread_.has_value();
+    if (!good || !(has_new_gap || to_.heartbeat_due(env_.clock.boot()))) continue;
+    piece = to_.heartbeat(env_.clock.boot(), state());
+    if (!piece.empty()) good = co_await to_.write(piece);
   }
   co_return good;
 }

@@ -1,5 +1,6 @@
 // Sends the stored history if it is requested, and then new lines as they arrive. The stream
-// follows all ingesters before reading the history, so there is no gap. Loop thread only.
+// follows all ingesters before reading the history, so there is no gap. If a query for stored lines
+// is partial, the heartbeats report that until a later query is complete. Loop thread only.
 #pragma once
 
 #include <functional>
@@ -9,6 +10,7 @@
 #include "node/query/given_records.h"
 #include "node/query/live_followers.h"
 #include "node/query/match_sources.h"
+#include "node/query/unread_range.h"
 
 namespace oklog::node {
 
@@ -30,6 +32,7 @@ class live_stream {
     live_watcher& watcher;
     const live_watcher& first;  // This watches the local ingester, and is usually `watcher`.
     live_followers* others;     // This is null if the stream covers only this node.
+    std::size_t remembered_max = 0;  // The number of lines that a client's stream remembers.
   };
 
   // `q` must come from endless(). Both `q` and `to` must outlive the stream.
@@ -48,9 +51,17 @@ class live_stream {
   coverage expected_coverage(const query& q) const;
   coverage coverage_after_history() const;
   stream_state state() const;
-  bool is_fresh(const record_view& r) { return reader_ == reader::rule || sent_.add(r); }
-  env::awaitable<result<bool>> send_history(const query& q, std::size_t memory, ulid remember);
-  std::string pack_matches(const batch& records, const erased_ptr& erased, record_packer& packer);
+  bool has_work() const { return watcher_.missed() || retry_due_; }
+  bool skips_forgotten() const { return reader_ == reader::client && !to_.accepts_repeats(); }
+  bool is_fresh(const record_view& r) { return reader_ == reader::rule || sent_.add(r.id, r.text); }
+  void note_uncertain(const ulid& from, const ulid& to);
+  coverage expected_coverage_since(const ulid& from) const;
+  void check_unread();
+  env::awaitable<result<coverage>> send_stored(const query& q, std::size_t memory, bool again);
+  env::awaitable<result<>> send_since(ulid from, std::size_t memory, bool again);
+  env::awaitable<result<>> retry_unread(std::size_t memory);
+  std::string pack_matches(const batch& records, const erased_ptr& erased, record_packer& packer,
+                           bool may_repeat);
 
   env::environment env_;
   const inputs from_;
@@ -59,11 +70,14 @@ class live_stream {
   stream_writer& to_;
   live_watcher& watcher_;
   given_records sent_;
-  coverage old_history_;            // The coverage of any history that was read from the bucket.
-  bool unlabelled_ = false;         // Lines were skipped because their labels are unknown.
-  std::optional<ulid> retry_from_;  // A catch-up that started at this ID was incomplete.
-  boot_time retry_at_{};
-  unsigned retries_ = 0;
+  coverage old_history_;     // The coverage of any history that was read from the bucket.
+  bool unlabelled_ = false;  // Lines were skipped because their labels are unknown.
+  std::optional<unread_range> unread_;
+  bool retry_due_ = false;
+  boot_time check_unread_at_{};
+  boot_time overlap_until_{};  // Until then, live lines may be ones that a query has just found.
+  // Lines in this range may be missing or repeated, because `sent_` had forgotten some of them.
+  std::optional<std::pair<ulid, ulid>> uncertain_;
 };
 
 }  // namespace oklog::node

@@ -45,7 +45,8 @@ env::awaitable<void> live_streams::run(const query& q, api::breadth b, answer_wr
   watcher.on_overrun([&out] { out.abort(); });
   std::optional<live_followers> others;
   if (b == api::breadth::cluster) others.emplace(env_, members_, q, watcher);
-  const live_stream::inputs from{local_, matches_, watcher, watcher, others ? &*others : nullptr};
+  live_stream::inputs from{local_, matches_, watcher, watcher, others ? &*others : nullptr};
+  from.remembered_max = slots_.limits().stream_memory;
   live_stream stream(env_, from, q, live_stream::reader::client, to);
   env::task_group following(env_.loop);
   if (others) following.spawn(others->run(members_.changed()));

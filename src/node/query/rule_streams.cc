@@ -30,6 +30,7 @@ class rule_writer final : public stream_writer {
   env::awaitable<result<>> write(std::string_view frames) override;
   bool cancelled() const override { return false; }
   void send_keep_alives(bool) override {}
+  void set_retrying(bool yes) override { retrying_ = yes; }
   packer_maker packer() const override { return make_block_packer; }
   env::lane packs_on() const override { return on_; }
   bool heartbeat_due(boot_time now) const override { return heartbeats_.due(now); }
@@ -44,6 +45,7 @@ class rule_writer final : public stream_writer {
   const env::lane on_;
   frame_heartbeats heartbeats_;
   std::string unfollowed_;
+  bool retrying_ = false;
 };
 
 env::awaitable<result<>> rule_writer::write(std::string_view frames) {
@@ -60,6 +62,7 @@ env::awaitable<result<>> rule_writer::write(std::string_view frames) {
     if (frame->kind == api::part_kind::block) {
       const auto decode = [&] { return decode_block(frame->bytes, text_check::frame); };
       CO_TRY_LET(piece.records, co_await env::offload(loop_, decode, on_));
+      piece.retried = retrying_;
     } else {
       CO_TRY_LET(piece.said, parse_summary(frame->bytes));
       piece.past_given = true;

@@ -271,6 +271,12 @@ env::awaitable<void> alert_feed::prepare() {
         {{"err", counted.error().what}});
     co_return;
   }
+  if (counted->covered.state == coverage_state::partial) {
+    env_.log.warn(
+        "the values that an alert should expect come from a partial result, so it will track any "
+        "others as they arrive",
+        {{"alert", with_.name}});
+  }
   // When each value was last seen is unknown, so expect lines from it for another full day.
   for (const auto& [value, lines] : counted->lines) evaluator_.note_value(value, {from, until});
 }
@@ -363,7 +369,8 @@ env::awaitable<result<>> alert_feed::follow_once() {
 env::awaitable<result<>> alert_feed::hear(const rule_piece& piece, std::int64_t begun) {
   heard_at_ = env_.clock.boot();
   with_.sight.note(piece);
-  if (piece.records) co_await take(*piece.records);
+  const bool stored = !live_ || piece.retried;
+  if (piece.records) co_await take(*piece.records, stored);
   if (piece.past_given && piece.said) {
     past_given_ = true;
     if (!again_)
@@ -375,10 +382,9 @@ env::awaitable<result<>> alert_feed::hear(const rule_piece& piece, std::int64_t 
   co_return result<>{};
 }
 
-env::awaitable<void> alert_feed::take(const batch& records) {
+env::awaitable<void> alert_feed::take(const batch& records, bool stored) {
   const std::int64_t at = now();
   matches_ += records.records();
-  const bool stored = !live_;
   found_matches found;
   const auto read = [&] {
     if (list_) {

@@ -41,7 +41,7 @@ class alert_feed final : public alert_input {
   env::awaitable<result<>> find_list();
   env::awaitable<result<>> follow_once();
   env::awaitable<result<>> hear(const rule_piece& piece, std::int64_t begun);
-  env::awaitable<void> take(const batch& records);
+  env::awaitable<void> take(const batch& records, bool stored);
   void note_coverage(const coverage& covered);
   env::awaitable<void> evaluate();
   env::awaitable<void> find_complete();
