@@ -12,9 +12,13 @@
 #include "cmd/oklog/query/stream_status.h"
 #include "oklog/base/backoff.h"
 #include "oklog/env/task_group.h"
+#include "oklog/query/record_writer.h"
 
 namespace oklog::cmd {
 namespace {
+
+// After a reconnection, the command reads at most this much again to fill a reported gap.
+constexpr std::uint64_t resume_back_max_ms = 600'000;
 
 // The store's time, by the bound "now" of its last answer.
 class store_clock {
@@ -90,11 +94,28 @@ env::awaitable<stream_end> one_stream(query_session& s, const seen_records& seen
   if (broken) (void)complain("reconnected, and following new lines again");
   broken = false;
   if (std::exchange(untold, false)) say_coverage(promised_by(*answer));
-  said.begin(promised_by(*answer));
+  if (seen.may_repeat()) {
+    (void)complain("lines since " + format_ulid_time(seen.begin()) +
+                   " may be repeated, because this command remembers only its last " +
+                   std::to_string(seen_records_max) + " lines");
+  }
+  said.begin(promised_by(*answer), seen.begin());
   clock.hear(*answer);
   to.begin_anew();
   stream_end end = co_await read_stream(*answer, to, left);
   co_return end;
+}
+
+// A new stream knows nothing of the old one's gaps, so it must start before them (rule K45).
+void prepare_to_resume(seen_records& seen, stream_status& said) {
+  const auto gap = said.take_gap_start();
+  if (!gap) return;
+  const std::uint64_t reached = seen.begin().ms();
+  const ulid earliest = ulid::lowest(reached - std::min(reached, resume_back_max_ms));
+  seen.go_back(std::max(*gap, earliest));
+  if (*gap >= earliest || seen.begin() != earliest) return;
+  (void)complain("lines from " + format_ulid_time(*gap) + " to " + format_ulid_time(earliest) +
+                 " may be missing. Query that time range to see them");
 }
 
 // What is stored. Nothing where following may begin.
@@ -169,6 +190,7 @@ env::awaitable<int> follow(query_session& s) {
     if (end.code) co_return *end.code;
     if (!broken) (void)complain("the connection was lost: " + end.why + ". Reconnecting");
     broken = true;
+    prepare_to_resume(seen, said);
     if (s.env.clock.boot() - begun > follow_overlap) wait.reset();
     co_await s.env.loop.sleep(wait.next());
     const auto stopped = co_await env::is_cancelled();

@@ -7,12 +7,10 @@
 #pragma once
 
 #include <chrono>
-#include <compare>
 #include <cstdint>
-#include <set>
 #include <string_view>
 
-#include "oklog/base/hash.h"
+#include "node/query/given_records.h"
 #include "oklog/base/time.h"
 #include "oklog/base/ulid.h"
 
@@ -23,7 +21,7 @@ inline constexpr std::size_t seen_records_max = 1'000'000;
 
 class seen_records {
  public:
-  explicit seen_records(std::size_t records_max = seen_records_max) : records_max_(records_max) {}
+  explicit seen_records(std::size_t records_max = seen_records_max) : given_(records_max) {}
 
   // Takes a record as it came, without its line feed, at the store's time `now`. False where the
   // same came before. What has no ULID is always new. A clock ahead of the store's moves nothing.
@@ -32,21 +30,18 @@ class seen_records {
   void caught_up(wall_time now);
   // Nothing before `begin` is wanted. Never goes back.
   void begin_at(const ulid& begin);
+  // Moves begin() back to `from`, because later records may be missing, but not past begin_at().
+  void go_back(const ulid& from);
 
-  // From where to ask again. What lies before is not remembered.
+  // From where to ask again.
   const ulid& begin() const { return begin_; }
-  std::size_t size() const { return records_.size(); }
+  // Returns true if records after begin() have been forgotten, so that they may be printed again.
+  bool may_repeat() const { return given_.may_have_forgotten(begin_); }
 
  private:
-  struct record {
-    ulid id;
-    std::uint64_t text_hash;
-    friend auto operator<=>(const record&, const record&) = default;
-  };
-
-  std::size_t records_max_;
+  node::given_records given_;
+  ulid first_wanted_ = ulid_min;
   ulid begin_ = ulid_min;
-  std::set<record> records_;
 };
 
 }  // namespace oklog::cmd

@@ -2,9 +2,12 @@
 // updates to the stream's coverage. Changes in coverage are reported on stderr.
 #pragma once
 
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
+#include "oklog/base/ulid.h"
 #include "oklog/http/client.h"
 #include "oklog/query/coverage.h"
 
@@ -18,13 +21,18 @@ class stream_status {
   // Handles a control line and returns true. Returns false if the line is a log record.
   bool take(std::string_view line);
   // Sets the coverage from a new stream's headers. The missing nodes are named later, in the body.
-  void begin(const coverage& head);
+  // `from` is the ID at which the stream starts.
+  void begin(const coverage& head, const ulid& from);
+  // Returns the ID from which the stream that has just ended may have left out lines, if any.
+  std::optional<ulid> take_gap_start();
 
  private:
+  void note_gaps(const coverage_gaps& gaps);
   void say_whole();
 
   std::string verb_;
-  std::size_t missing_ = 0;  // The number of missing nodes last reported.
+  std::multiset<std::string> reported_;  // These keys identify the gaps that were last reported.
+  std::optional<ulid> gap_start_;
 };
 
 // A node sends data at least every 5 s, so this much silence means it is frozen or unreachable.
