@@ -117,10 +117,21 @@ std::string progress_of(const node::transfer_state& s, double megabytes_a_second
   return text;
 }
 
+// Reports when a running output starts to lack lines, and when it no longer does.
+void say_gaps(const node::transfer_state& s, bool& has_gaps) {
+  if (has_gaps == !s.missing.empty()) return;
+  has_gaps = !has_gaps;
+  (void)complain_of_transfer(
+      has_gaps ? listed("some lines may be missing, and will be sent when they can be read",
+                        s.missing)
+               : "all lines can be read again");
+}
+
 // Shows the output's progress, and stops the output if it is stuck.
 env::awaitable<void> watch(env::environment e, node::transfer& t, bool ends, std::string& failure) {
   std::optional<boot_time> away_since;
   std::uint64_t bytes_before = 0;
+  bool has_gaps = false;
   while (true) {
     co_await e.loop.sleep(std::chrono::milliseconds(500));
     const bool cancelled = co_await env::is_cancelled();
@@ -128,6 +139,7 @@ env::awaitable<void> watch(env::environment e, node::transfer& t, bool ends, std
     const node::transfer_state s = t.state();
     const auto more =
         static_cast<double>(s.given_bytes - std::exchange(bytes_before, s.given_bytes));
+    if (!ends || s.live) say_gaps(s, has_gaps);
     show_progress(progress_of(s, more / 0.5e6));
     const bool wrong = s.output_trouble && s.output_trouble->code == errc::invalid;
     if (wrong && s.given == 0) {
@@ -174,11 +186,13 @@ env::awaitable<int> transfer_all(env::environment e, node::transfer& t, bool end
   say_summary(s, e.clock.boot() - begun);
   const bool rejected = s.refused > 0;
   const int without_rejections = s.expired ? exit_partial : exit_done;
-  if (interrupted || s.missing.empty()) co_return rejected ? exit_failed : without_rejections;
-  co_return complain_of_transfer(
-      listed("the result is partial, so lines may be missing. The next run will query them again",
-             s.missing),
-      rejected ? exit_failed : exit_partial);
+  if (!s.missing.empty()) {
+    (void)complain_of_transfer(
+        listed("the result is partial, so lines may be missing. The next run will query them again",
+               s.missing));
+  }
+  if (rejected) co_return exit_failed;
+  co_return interrupted || s.missing.empty() ? without_rejections : exit_partial;
 }
 
 // Returns the state directory, which is named after -name or else the query and the destination.

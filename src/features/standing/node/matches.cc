@@ -74,6 +74,7 @@ reading_state matches::state() const {
   reading_state now = state_;
   std::set<std::string> missing(digests_lack_.begin(), digests_lack_.end());
   missing.insert(stream_lacks_.begin(), stream_lacks_.end());
+  missing.insert(present_lacks_.begin(), present_lacks_.end());
   for (const auto& [hour, o] : open_) missing.insert(o.missing.begin(), o.missing.end());
   now.missing.assign(missing.begin(), missing.end());
   if (!now.live) now.reached_ms = std::max(what_.from_ms, reader_.at_ms());
@@ -83,13 +84,15 @@ reading_state matches::state() const {
 env::awaitable<result<>> matches::run() {
   backoff retry(ask_again_min, ask_again_max);
   while (true) {
+    // A stream may leave gaps, so even a range that has just ended is read from the stores.
+    const bool is_last_pass = bounded();
     const auto done = co_await go_on();
     const bool cancelled = co_await env::is_cancelled();
     if (cancelled) co_return result<>{};
     if (done) {
       state_.trouble.reset();
       retry.reset();
-      if (bounded()) co_return result<>{};
+      if (is_last_pass) co_return result<>{};
       continue;
     }
     const errc code = done.error().code;
@@ -112,6 +115,8 @@ env::awaitable<result<>> matches::go_on() {
                                    api::list_use::search));
   }
   if (bounded()) {
+    stream_lacks_.clear();
+    present_lacks_.clear();
     const auto done = co_await read_bounded();
     co_return done;
   }
@@ -245,7 +250,9 @@ env::awaitable<result<>> matches::read_present() {
     const std::uint64_t begun = now_ms();
     const std::uint64_t over = (begun - std::min(begun, hour_late_ms)) / window_ms * window_ms;
     const std::uint64_t from = std::max({what_.from_ms, live_from_ms_, over});
-    CO_TRY(co_await reader_.read(from, begun + clock_skew_max_ms));
+    CO_TRY_LET(const match_reader::found found,
+               co_await reader_.read(from, begun + clock_skew_max_ms));
+    note_if_incomplete(from, found);
     live_from_ms_ = std::max(what_.from_ms, begun - std::min(begun, overlap_ms));
     // Late lines may arrive while no stream is open.
     note_gap(begun - std::min(begun, stream_late_ms));
@@ -256,6 +263,13 @@ env::awaitable<result<>> matches::read_present() {
 
 void matches::note_gap(std::uint64_t from_ms) {
   gap_from_ms_ = std::min(gap_from_ms_.value_or(from_ms), from_ms);
+}
+
+// Schedules another read of recent lines unless one complete response has covered them (rule K45).
+void matches::note_if_incomplete(std::uint64_t from_ms, const match_reader::found& found) {
+  const bool partial = found.covered.state == coverage_state::partial;
+  if (partial) present_lacks_ = gap_sentences(found.covered.missing);
+  if (partial || !found.at_once) note_gap(from_ms);
 }
 
 env::awaitable<result<>> matches::read_part(part what) {
@@ -346,7 +360,10 @@ env::awaitable<result<>> matches::follow_on(api::records_answer& from) {
 void matches::hear(const coverage& covered) {
   stream_lacks_.clear();
   if (covered.state != coverage_state::partial) return;
-  stream_lacks_ = gap_sentences(covered.missing);
+  for (const coverage_gap& gap : covered.missing) {
+    // Late lines are no cause for a warning, because the output reads them from the stores.
+    if (gap.kind != gap_kind::late_lines) stream_lacks_.push_back(gap.text);
+  }
   note_gap((now_ms() - hour_late_ms) / window_ms * window_ms);
 }
 
@@ -378,10 +395,18 @@ env::awaitable<result<>> matches::look_at_changes() {
 // Reads the records that the stream may have missed, and backs off if gaps keep occurring.
 env::awaitable<result<>> matches::fill_gap() {
   const boot_time begun = env_.clock.boot();
-  const std::uint64_t from = std::max(what_.from_ms, *gap_from_ms_);
+  // Older hours are read again when their digests change, so a lasting gap does not keep growing.
+  const std::uint64_t recent = (now_ms() - stream_late_ms - hour_late_ms) / window_ms * window_ms;
+  const std::uint64_t from =
+      std::max({what_.from_ms, *gap_from_ms_, present_lacks_.empty() ? 0 : recent});
   gap_from_ms_.reset();
   const auto found = co_await late_.read(from, now_ms() + clock_skew_max_ms);
-  if (!found) note_gap(from);
+  if (found) {
+    present_lacks_.clear();
+    note_if_incomplete(from, *found);
+  } else {
+    note_gap(from);
+  }
   const boot_time now = env_.clock.boot();
   const bool again = now < gap_not_before_ + 2 * gap_wait_;
   gap_wait_ = again ? std::min(2 * gap_wait_, gap_wait_max) : gap_wait_min;

@@ -96,6 +96,7 @@ class matches {
   env::awaitable<void> look_again();
   env::awaitable<result<>> look_at_changes();
   void note_gap(std::uint64_t from_ms);
+  void note_if_incomplete(std::uint64_t from_ms, const match_reader::found& found);
   env::awaitable<result<>> fill_gap();
 
   env::environment env_;
@@ -111,6 +112,7 @@ class matches {
   std::set<std::uint64_t> unread_;  // The hours to be read, including the first unfinished one.
   std::vector<std::string> digests_lack_;
   std::vector<std::string> stream_lacks_;
+  std::vector<std::string> present_lacks_;  // The gaps in the last read of the most recent lines.
   std::uint64_t live_from_ms_;  // Records after this time may not have been seen yet.
   // The stream may have missed records after this time.
   std::optional<std::uint64_t> gap_from_ms_;
