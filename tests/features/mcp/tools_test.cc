@@ -99,7 +99,7 @@ TEST_CASE("mcp tools: a truncated response is never treated as complete") {
   CHECK(s.call("search_lines").is_error);
   s.node.answer.body += R"({"ulid":"01)";
   s.node.answer.truncated = true;
-  s.node.answer.head.headers.push_back({"X-Oklog-Coverage", "partial"});
+  s.node.answer.head.headers.push_back({"X-Oklog-Coverage", "full"});
   const tool_said said = s.call("search_lines");
   CHECK(said.has("2 shown, and there are more"));
   CHECK(said.has("INCOMPLETE"));

@@ -60,8 +60,10 @@ result<found_lines> read_lines(const http::held_response& response) {
   if (!response.truncated || found.lines.empty()) {
     return fail(errc::closed, "the node's response does not state whether the result is complete");
   }
-  const std::string_view promised = response.head.header("X-Oklog-Coverage").value_or("");
-  TRY_LET(found.covered, read_coverage(json{{"coverage", promised}, {"missing", json::array()}}));
+  // The header is only a prediction, because a node may fail after it has been sent.
+  found.covered.add_missing(gap_kind::cut_off,
+                            "the response was too large to read to its end, so it is unknown "
+                            "whether all nodes responded. Request fewer lines");
   return found;
 }
 

@@ -33,7 +33,7 @@ struct found_line {
 
 struct found_lines {
   std::vector<found_line> lines;
-  coverage covered;  // For a truncated response, this comes from the HTTP header.
+  coverage covered;  // A truncated response has no summary, so it counts as partial.
 };
 
 // Parses a response of /store/query with format=json and summary=1. Fails if it ended early.
