@@ -248,6 +248,11 @@ env::awaitable<result<api::erase_preview>> erasure_maker::make_preview(erasure_r
   preview.closed = e.closed_topics();
   CO_TRY_LET(preview.others, co_await count_other_lines(search, what, e.list, env_.clock.now()));
   CO_TRY(co_await count_other_spellings(search, what, e.list, env_.clock.now(), preview));
+  if (found.searched_everything && !search.reached_all()) {
+    preview.beyond_reach.emplace_back(
+        "lines that contain the text elsewhere or in another spelling (their count may be too low, "
+        "because some nodes did not respond)");
+  }
   shown.since = env_.clock.boot();
   if (!dry_run) previews_.add(std::move(shown));
   co_return preview;

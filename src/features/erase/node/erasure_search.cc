@@ -129,7 +129,7 @@ env::awaitable<result<std::uint64_t>> erasure_search::count_unlisted(query q, er
     if (r.topic != audit_topic && !excepted && !list->has(r)) ++lines;
     return lines <= erasure_records_max;
   };
-  CO_TRY(co_await read(std::move(q), count));
+  CO_TRY(co_await read_and_note_gaps(std::move(q), count));
   co_return lines;
 }
 
