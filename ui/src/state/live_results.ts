@@ -3,7 +3,7 @@
 
 import { sleep, until } from "../base/wait.ts";
 import { collectInto, type Head, type Outcome, type Sink } from "../node/answer.ts";
-import { withLevel, type LogRecord } from "../node/record.ts";
+import { withLevel, type Coverage, type LogRecord } from "../node/record.ts";
 import { ask } from "../search/ask.ts";
 import { Follower, Live, type View } from "./follow.ts";
 import { liveLimits, readLimits } from "./lines.ts";
@@ -18,6 +18,7 @@ export class LiveResults extends Results implements View {
   private readonly live = new Live();
   private readonly over = new AbortController();
   private leave = () => {};
+  private latest: Coverage | undefined; // The coverage that the node reported last.
 
   protected override async open(): Promise<Outcome> {
     const o = await super.open();
@@ -61,6 +62,10 @@ export class LiveResults extends Results implements View {
     this.phase.value = "live";
     this.heard();
   }
+  override coverage(c: Coverage): void {
+    this.latest = c;
+    super.coverage(c);
+  }
   heard(): void {
     this.live.hear(Date.now());
   }
@@ -88,6 +93,8 @@ export class LiveResults extends Results implements View {
   }
 
   connecting(leave: () => void): void {
+    // The new stream starts after the lines that the previous one still lacked.
+    if (this.latest) this.keepGaps(this.latest);
     this.leave = leave;
     this.phase.value = "connecting";
   }
@@ -107,6 +114,7 @@ export class LiveResults extends Results implements View {
     const more = { ...withLevel, order: "desc", from, to: "now", limit: String(catchUpRows) };
     const o = await this.read(ask("query", this.search, more), stopped, sink);
     if (o.kind !== "done") return o;
+    if (this.latest) this.keepGaps(this.latest);
     if (come.length === catchUpRows) {
       if (!this.following.value) {
         this.ends.newer.value = "open";

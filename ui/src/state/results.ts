@@ -27,6 +27,7 @@ export interface Start {
 
 // For most logs, the first page of results is under 100 kB.
 const pageRows = { first: 150, next: 500 };
+const gapsMax = 20;
 
 export class Results {
   readonly lines = new Lines();
@@ -43,6 +44,7 @@ export class Results {
   private readonly loads: Partial<Record<Side, AbortController>> = {};
   private frame = 0;
   private malformedLines = 0;
+  private gaps: string[] | undefined; // The reasons why the loaded lines are incomplete, if they are.
   protected closed = false;
   protected hasAgents = false; // True once a response has reported the delivery progress of agents.
 
@@ -150,6 +152,7 @@ export class Results {
       late: () => this.closed || sayLate(),
       coverage: (c) => {
         this.explain("lines", c.explain);
+        this.keepGaps(c);
         this.coverage(c);
       },
       records: (batch) => {
@@ -205,9 +208,17 @@ export class Results {
   }
   coverage(c: Coverage): void {
     if (this.closed) return;
-    sayCoverage(c, this.range.value?.from ?? this.searched.from ?? NaN);
+    const shown = this.gaps ? { ...c, state: "partial", missing: this.withGaps(c) } : c;
+    sayCoverage(shown, this.range.value?.from ?? this.searched.from ?? NaN);
     this.hasAgents ||= (c.sources?.hosts ?? 0) > 0;
     saySources(c.sources);
+  }
+  // A later page or stream does not fill the gaps of this response, so they are shown until the next search.
+  protected keepGaps(c: Coverage): void {
+    if (c.state === "partial") this.gaps = this.withGaps(c).slice(0, gapsMax);
+  }
+  private withGaps(c: Coverage): string[] {
+    return [...new Set([...(this.gaps ?? []), ...(c.state === "partial" ? c.missing : [])])];
   }
   explain(shownIn: string, explain: unknown): void {
     this.explained.value = { ...this.explained.peek(), [shownIn]: explain };
