@@ -49,8 +49,11 @@ std::string_view name(state s) {
 //   6 which documents it knows               abilities.h
 //   7 its name                               node_name.h
 //   8 its bucket                             bucket_choice.h
+//   9 its offer of a cluster ID              identity.h
 
 namespace {
+
+constexpr char offer_tag = 9;  // awaits_peers u8, then the ID if there is one
 
 void put_field(std::string& extra, char tag, std::string_view value) {
   extra.push_back(tag);
@@ -82,6 +85,15 @@ std::string_view field_of(const member_data& d, char tag) {
   return found;
 }
 
+void drop_offer_if_full(member_data& d) {
+  if (d.extra.size() <= extra_bytes_max) return;
+  std::string extra;
+  for_each_field(d.extra, [&extra](char tag, std::string_view value) {
+    if (tag != offer_tag) put_field(extra, tag, value);
+  });
+  d.extra = std::move(extra);
+}
+
 // An empty value removes the field.
 void set_field(member_data& d, char tag, std::string_view value) {
   std::string extra;
@@ -90,6 +102,7 @@ void set_field(member_data& d, char tag, std::string_view value) {
   });
   if (!value.empty()) put_field(extra, tag, value);
   d.extra = std::move(extra);
+  drop_offer_if_full(d);
 }
 
 }  // namespace
@@ -128,6 +141,37 @@ void set_identity(member_data& d, const identity& who) {
     if (tag != id_tag && tag != name_tag) put_field(extra, tag, value);
   });
   d.extra = std::move(extra);
+  drop_offer_if_full(d);
+}
+
+id_offer id_offer_of(const member_data& d) {
+  const std::string_view value = field_of(d, offer_tag);
+  id_offer offer;
+  offer.awaits_peers = value.starts_with('\1');
+  if (value.size() > id_bytes) {
+    offer.lone_id.hi = get_int<std::uint64_t>(value.data() + 1);
+    offer.lone_id.lo = get_int<std::uint64_t>(value.data() + 9);
+  }
+  return offer;
+}
+
+void set_id_offer(member_data& d, const id_offer& offer) {
+  std::string value;
+  if (offer.awaits_peers || offer.lone_id != ulid{}) value.push_back(offer.awaits_peers ? 1 : 0);
+  if (offer.lone_id != ulid{}) {
+    put_int(value, offer.lone_id.hi);
+    put_int(value, offer.lone_id.lo);
+  }
+  set_field(d, offer_tag, value);
+}
+
+ulid oldest_lone_id(std::span<const member> members) {
+  ulid oldest;
+  for (const member& m : members) {
+    const ulid id = id_offer_of(m.data).lone_id;
+    if (id != ulid{} && (oldest == ulid{} || id < oldest)) oldest = id;
+  }
+  return oldest;
 }
 
 std::string format(const identity& who) {

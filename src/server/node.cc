@@ -595,6 +595,7 @@ void process::impl::make_upkeep() {
 api::members_view process::impl::members_now() const {
   api::members_view now;
   now.members = gossip_.machine().members();
+  set_identity(now.members.front().data, identity_of(members_.self().data));
   now.sites = members_.sites();
   const boot_time at = env_.clock.boot();
   for (const stranger& s : members_.strangers(at)) {

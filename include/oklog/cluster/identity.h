@@ -6,6 +6,7 @@
 // in member_data::extra (see member.cc), which older versions forward unchanged.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -28,6 +29,17 @@ void set_identity(member_data& d, const identity& who);
 std::string format(const identity& who);
 // Fails if the name is too long, or contains spaces or characters other than printable ASCII.
 result<> check_cluster_name(std::string_view name);
+
+// What a node tells the others so that they do not generate a cluster ID too early (rule K47).
+struct id_offer {
+  ulid lone_id;               // The cluster ID that the node had while it ran alone, or 0.
+  bool awaits_peers = false;  // True if the node has no ID and has not reached every -peer yet.
+};
+id_offer id_offer_of(const member_data& d);
+// The offer always fits while the node has no cluster ID. Later, very long names may displace it.
+void set_id_offer(member_data& d, const id_offer& offer);
+// Returns the oldest ID that one of the members offers, or 0.
+ulid oldest_lone_id(std::span<const member> members);
 
 enum class cluster_relation : std::uint8_t {
   same,     // The nodes appear to belong to the same cluster.

@@ -77,6 +77,10 @@ env::awaitable<result<>> gossip::open(past before) {
   past_ = std::move(before);
   co_await memory_.open(past_.dir);
   knows_others_ = past_.others || !memory_.kept().members.empty();
+  // Only a store generates an ID, so an ingester has none of its own to keep.
+  if (!knows_others_ && !options_.peers.empty() && past_.has_store) {
+    members_.set_lone_id(memory_.kept().cluster);
+  }
   cluster::keyring ring;
   cluster::encrypt_mode mode = cluster::encrypt_mode::off;
   if (!options_.keyring.empty()) {
@@ -122,6 +126,7 @@ env::awaitable<result<>> gossip::start(cluster::member self, env::endpoint api,
         "this node was restored from a backup, so it ignores -peer, which may point to the old "
         "cluster. To add a node, start the new node with this node's address as -peer");
     options_.peers.clear();
+    members_.set_lone_id({});
   }
   self.data.listening = past_.newborn && !options_.peers.empty();
   begin_identity(self.data);
@@ -399,9 +404,20 @@ constexpr duration look_every = std::chrono::seconds(1);
 // first of the stores draws it, another one where that is of an older version.
 constexpr duration settled_after = std::chrono::seconds(2);
 constexpr duration others_turn_after = std::chrono::seconds(6);
+// How long a new node's unreachable -peer delays the ID. That peer may be a lone node with an ID.
+constexpr duration absent_peer_patience = std::chrono::minutes(10);
 // Where somebody is away for longer than gossip remembers it, it is not looked for at a start.
 constexpr duration looked_for = std::chrono::hours(24);
 constexpr duration say_again_after = std::chrono::hours(1);
+
+// An unreachable peer may bring an ID. Once an ID is on offer, only the peers of the lone nodes
+// matter, because such a peer may belong to the cluster that the lone node was meant to join.
+bool is_peer_awaited(const std::vector<cluster::member>& all, bool has_offer) {
+  return std::ranges::any_of(all, [has_offer](const cluster::member& m) {
+    const cluster::id_offer offer = id_offer_of(m.data);
+    return in_service(m) && offer.awaits_peers && (!has_offer || offer.lone_id != ulid{});
+  });
+}
 
 }  // namespace
 
@@ -410,6 +426,31 @@ void gossip::begin_identity(cluster::member_data& self) const {
   // Who has always been alone is a cluster of its own until an operator tells it of another one.
   if (!knows_others_ && !options_.peers.empty()) who.cluster = ulid{};
   set_identity(self, who);
+  const bool awaits_peers = who.cluster == ulid{} && !knows_others_ && !options_.peers.empty();
+  set_id_offer(self, {members_.lone_id(), awaits_peers});
+}
+
+// A node that has joined another cluster keeps announcing its former ID, so that the other nodes
+// know at once that the bucket may hold lines under that ID.
+cluster::id_offer gossip::current_offer(const ulid& cluster) const {
+  const ulid& lone_id = members_.lone_id();
+  const duration patience = lone_id == ulid{} ? absent_peer_patience : newcomer_patience;
+  const bool awaits_peers = cluster == ulid{} && !knows_others_ &&
+                            !members_.unmet_peers().empty() &&
+                            env_.clock.boot() - started_ < patience;
+  return {lone_id == cluster ? ulid{} : lone_id, awaits_peers};
+}
+
+void gossip::update_offer() {
+  const cluster::id_offer announced = id_offer_of(own_);
+  const cluster::id_offer offer = current_offer(identity_of(own_).cluster);
+  if (offer.lone_id == announced.lone_id && offer.awaits_peers == announced.awaits_peers) return;
+  const std::string before = own_.extra;
+  set_id_offer(own_, offer);
+  if (own_.extra == before) return;  // There is no space for the offer.
+  swim_->update(env_.clock.boot(), own_);
+  carry_out();
+  publish();
 }
 
 // A node that has no cluster id yet waits for those that it knows, or is told of. One that still
@@ -430,19 +471,30 @@ void gossip::draw_cluster_id() {
   cluster::identity who = identity_of(own_);
   const bool alone = table.living() < 2;
   if (who.cluster != ulid{} || !past_.introduced() || (alone && knows_others_)) return;
+  const std::vector<cluster::member> all = swim_->members();
+  const ulid offered = cluster::oldest_lone_id(all);
+  if (is_peer_awaited(all, offered != ulid{})) return;
   bool first = true;
   for (std::size_t p = 0; p < table.living(); ++p) {
     const auto& m = *table.at(p).data;
     first = first && (m.id() >= swim_->id() || !has_store(m.data().role));
   }
-  const duration in_company = first ? settled_after : others_turn_after;
+  duration in_company = first ? settled_after : others_turn_after;
+  // Older versions ignore the offer, so this node must announce its ID before they generate one.
+  if (offered != ulid{} && offered == members_.lone_id()) in_company = duration::zero();
   const duration patience = alone ? options_.alone_after : in_company;
   if (now - settled_since_ < patience) return;
-  const auto ms = static_cast<std::uint64_t>(unix_ms(env_.clock.now()));
-  const std::uint64_t random = env_.random.next();
-  who.cluster = ulid::make(ms, random & ulid::stream_max, env_.random.next() & ulid::seq_max);
+  who.cluster = offered;
+  if (offered == ulid{}) {
+    const auto ms = static_cast<std::uint64_t>(unix_ms(env_.clock.now()));
+    const std::uint64_t random = env_.random.next();
+    who.cluster = ulid::make(ms, random & ulid::stream_max, env_.random.next() & ulid::seq_max);
+  }
   set_identity(own_, who);
-  env_.log.info("this cluster has been assigned an ID", {{"cluster", format(who)}});
+  set_id_offer(own_, current_offer(who.cluster));
+  env_.log.info(offered == ulid{} ? "this cluster has been assigned an ID"
+                                  : "this cluster keeps the ID that its first node had",
+                {{"cluster", format(who)}});
   swim_->update(now, own_);
   carry_out();
   publish();
@@ -450,7 +502,7 @@ void gossip::draw_cluster_id() {
 
 cluster_memory::contents gossip::to_remember() const {
   cluster_memory::contents c;
-  c.cluster = identity_of(own_).cluster;
+  c.cluster = identity_of(members_.self().data).cluster;
   const cluster::member_table& table = swim_->table();
   const bool young = env_.clock.boot() - started_ < looked_for;
   const auto add = [&c](const ulid& id, const cluster::address& at) {
@@ -487,6 +539,7 @@ env::awaitable<void> gossip::identity_loop() {
       carry_out();
     }
     look_at_door();
+    update_offer();
     draw_cluster_id();
     cluster_memory::contents now = to_remember();
     auto keeping = memory_.keep(std::move(now));
@@ -782,7 +835,14 @@ void gossip::report(const cluster::event& e) {
 }
 
 void gossip::publish() {
-  members_.set(swim_->members());
+  std::vector<cluster::member> all = swim_->members();
+  // Until the cluster's ID is decided, the rest of this node keeps using the ID that it had alone.
+  if (cluster::identity who = identity_of(all.front().data);
+      who.cluster == ulid{} && members_.lone_id() != ulid{}) {
+    who.cluster = members_.lone_id();
+    set_identity(all.front().data, who);
+  }
+  members_.set(std::move(all));
   members_.marks().look(members_.all(), env_.clock.boot());
   count();
 }
@@ -1105,6 +1165,7 @@ past past_of(std::string dir, const roster_keeper* keeper) {
   past p;
   p.dir = std::move(dir);
   if (keeper == nullptr) return p;
+  p.has_store = true;
   p.newborn = !keeper->roster().introduced();
   p.introduced = [keeper] { return keeper->roster().introduced(); };
   p.is_member = [keeper](const ulid& id) {

@@ -33,6 +33,7 @@ struct past {
   // Nothing tells of others, who may look here for one that has lost its disk.
   bool newborn = true;
   bool others = false;  // have been known
+  bool has_store = false;
   // Of the roster; without a store nothing and nobody.
   std::function<bool()> introduced = [] { return false; };
   std::function<bool(const ulid&)> is_member = [](const ulid&) { return false; };
@@ -172,6 +173,8 @@ class gossip {
   void begin_identity(cluster::member_data& self) const;
   env::awaitable<void> identity_loop();
   void look_at_door();
+  cluster::id_offer current_offer(const ulid& cluster) const;
+  void update_offer();
   void draw_cluster_id();
   cluster_memory::contents to_remember() const;
   void take_identity(const cluster::member_data& own);

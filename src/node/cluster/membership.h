@@ -189,6 +189,10 @@ class membership {
     const ulid inherited = hold().id_for_agents;
     return inherited != ulid{} || all_.empty() ? inherited : identity_of(self().data).cluster;
   }
+  // The cluster ID that this node had alone before it was started with -peer, or 0. The node keeps
+  // using this ID unless it joins a cluster that has another one (rule K47).
+  const ulid& lone_id() const { return lone_id_; }
+  void set_lone_id(const ulid& id) { lone_id_ = id; }
   // Goes up with each change.
   std::uint64_t version() const { return version_; }
   env::event& changed() { return changed_; }
@@ -196,6 +200,7 @@ class membership {
  private:
   std::vector<cluster::member> all_;
   std::string doubt_;
+  ulid lone_id_;
   // Two live twins hear of each other every few seconds.
   static constexpr duration twin_memory = std::chrono::minutes(2);
   std::optional<boot_time> twin_heard_;
