@@ -40,11 +40,20 @@ result<backup::backup_directory> open_private_backup(env::filesystem& fs, const 
                             "). Choose a directory that you own");
 }
 
+// Returns true if every node that the backup was taken from is now part of this cluster. The backup
+// then belongs to this cluster, even if the cluster ID has changed.
+bool has_all_nodes_of(const backup::manifest& facts, const backup::survey& found) {
+  const auto is_here = [&found](const ulid& id) {
+    return std::ranges::count(found.nodes, id, &backup::node_report::id) > 0;
+  };
+  return !facts.nodes.empty() && std::ranges::all_of(facts.nodes, is_here);
+}
+
 // Returns true if the backup belongs to this cluster. A single node generates its cluster ID only
 // after several minutes, so node IDs are compared until then.
 bool is_backup_of(const backup::manifest& facts, const backup::survey& found) {
   if (facts.cluster != ulid{} && found.cluster != ulid{}) {
-    if (facts.cluster == found.cluster) return true;
+    if (facts.cluster == found.cluster || has_all_nodes_of(facts, found)) return true;
     // Without a checksum, the ID in the manifest may be damaged.
     if (facts.has_checksum || facts.nodes.empty()) return false;
   }
@@ -101,8 +110,17 @@ result<> accept_survey(backup_run& run, backup::survey found) {
                                      "from none of this cluster's nodes. Check -store, or choose " +
                                      "a new directory");
     }
-    return fail(errc::invalid, run.dir.path() + " is a backup of another cluster. Check -store, " +
-                                   "or choose a new directory");
+    return fail(errc::invalid,
+                run.dir.path() + " is a backup of another cluster. Check -store, or choose a new " +
+                    "directory. If that cluster's nodes have joined this cluster, the backup can " +
+                    "be continued while all of them are running");
+  }
+  // An ID that differs by only one character was damaged in the manifest.
+  if (facts.cluster != ulid{} && found.cluster != ulid{} &&
+      !backup::matches_listed(format(facts.cluster), format(found.cluster))) {
+    run.report.notes.push_back("The nodes of this backup have changed their cluster ID from " +
+                               format(facts.cluster) + " to " + format(found.cluster) +
+                               ". The backup now covers that whole cluster.");
   }
   if (found.cluster != ulid{}) facts.cluster = found.cluster;
   for (const backup::node_report& node : found.nodes) {
