@@ -294,9 +294,9 @@ constexpr route_entry for_operators[] = {
     {get, "/-/bucket", watch, stores, "",
      "Reports the bucket's contents, any lost objects and any other clusters that use it, as shown "
      "by `oklog bucket`."},
-    {post, "/-/bucket/adopt", admin, stores, "id",
-     "Takes over the bucket data of a cluster whose nodes are lost. This cluster then searches and "
-     "expires those objects."},
+    {post, "/-/bucket/adopt", admin, stores, "id former",
+     "Takes over the bucket data of a cluster whose nodes are lost, or of an ID that this "
+     "cluster's nodes used earlier. This cluster then searches and expires those objects."},
     {post, "/-/bucket/accept-loss", admin, stores, "",
      "Accepts the loss of objects that are missing from the bucket, so that query results are no "
      "longer marked as partial."},

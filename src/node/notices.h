@@ -345,7 +345,12 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"bucket_has_other_clusters",
      "the bucket also holds lines from {n} other {n|cluster|clusters} ({ids}), which this cluster "
      "neither reads nor deletes. If this cluster replaces one whose nodes were lost, run `oklog "
-     "bucket adopt ID`"},
+     "bucket adopt ID`. If one of its own nodes used that ID earlier, add -former"},
+    {"bucket_former_id",
+     "a node of this cluster used to have the cluster ID {id}. The lines in the bucket under that "
+     "ID are not searched, erased or expired, so query results for their period are partial. To "
+     "take them over, run `oklog bucket adopt {id}`. If you do not want them, run `oklog bucket "
+     "accept-loss`"},
     // Cluster membership
     {"members_suspect",
      "{n} {n|node is|nodes are} not responding to the other nodes. Check that {n|it is|they are} "

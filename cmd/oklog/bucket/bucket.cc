@@ -23,6 +23,7 @@ enum class bucket_action { show, adopt, accept_loss, erase_versions };
 struct bucket_order {
   bucket_action action = bucket_action::show;
   ulid old;
+  bool is_former = false;
   bool as_json = false;
 };
 
@@ -33,6 +34,7 @@ env::awaitable<result<std::string>> ask_about_bucket(env::environment env, std::
                                                      bucket_order order) {
   std::string url = base + "/-/bucket";
   if (order.action == bucket_action::adopt) url += "/adopt?id=" + format(order.old);
+  if (order.is_former) url += "&former=1";
   if (order.action == bucket_action::accept_loss) url += "/accept-loss";
   if (order.action == bucket_action::erase_versions) url += "/erase-versions";
   http::client_options limits;
@@ -70,6 +72,12 @@ env::awaitable<int> carry_out_bucket_order(env::environment env, std::string bas
   }
   const api::bucket_report report = api::read_bucket_report(said);
   if (order.action == bucket_action::adopt) {
+    if (order.is_former && !is_former_id(report, order.old)) {
+      co_return say("bucket",
+                    "the objects were adopted, but as those of a lost cluster. If the node's "
+                    "version does not support -former, upgrade it and run this command again",
+                    exit_failed);
+    }
     (void)write_out(order.as_json ? *body : adoption_text(report, order.old));
     co_return exit_done;
   }
@@ -104,24 +112,34 @@ result<bucket_order> bucket_order_of(const std::vector<std::string>& words) {
 int run_bucket(const std::vector<std::string>& args) {
   std::string store = "localhost:7650";
   bool as_json = false;
+  bool is_former = false;
   credentials who;
   std::vector<std::string> words;
   flags f(
       "bucket",
       "Shows the cluster's data in its S3 bucket, any lost objects, and other clusters that have "
       "written to the same location. `adopt` takes over the data of a cluster whose nodes are "
-      "lost, so that its lines can be searched and expire on schedule. `accept-loss` acknowledges "
-      "lost objects, so that query results are no longer marked as partial. `erase-versions` "
-      "deletes old object versions that earlier erasures left behind in a versioned bucket.",
+      "lost, or of an ID that this cluster's nodes used earlier, so that its lines can be searched "
+      "and expire on schedule. `accept-loss` acknowledges lost objects and those of former IDs "
+      "that you do not adopt, so that query results are no longer marked as partial. "
+      "`erase-versions` deletes old object versions that earlier erasures left behind in a "
+      "versioned bucket.",
       "[flags] [adopt OLD-ID | accept-loss | erase-versions]");
   f.add("store", store, "address of any store node");
   declare(f, who);
+  f.add("former", is_former,
+        "with adopt: a node of this cluster used OLD-ID earlier, so no lines were lost (needed "
+        "only if the cluster has no record of that ID)");
   f.add_json(as_json, "print the node's response as JSON");
   f.add_positional(words);
   if (auto code = f.parse(args)) return *code;
   auto order = bucket_order_of(words);
   if (!order) return say("bucket", order.error().what, exit_usage);
+  if (is_former && order->action != bucket_action::adopt) {
+    return say("bucket", "-former applies only to `oklog bucket adopt`", exit_usage);
+  }
   order->as_json = as_json;
+  order->is_former = is_former;
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   command_caller self(world.env(), who);
   const auto base = choose_store(f, self, store);

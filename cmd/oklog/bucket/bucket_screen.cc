@@ -1,5 +1,7 @@
 #include "cmd/oklog/bucket/bucket_screen.h"
 
+#include <algorithm>
+
 #include "cmd/oklog/human.h"
 #include "oklog/query/terminal.h"
 
@@ -49,6 +51,11 @@ std::string neighbours_table(const std::vector<api::bucket_neighbour>& others) {
 
 }  // namespace
 
+bool is_former_id(const api::bucket_report& report, const ulid& id) {
+  return std::ranges::any_of(report.lives,
+                             [&id](const auto& life) { return life.id == id && life.former; });
+}
+
 std::string bucket_text(const api::bucket_report& report) {
   std::string text = printable(report.where) + "\n";
   if (!report.problem.empty()) {
@@ -60,8 +67,14 @@ std::string bucket_text(const api::bucket_report& report) {
   if (!report.others.empty()) {
     text += "\n" + neighbours_table(report.others);
     text += "If this cluster replaces one whose nodes are lost, run `oklog bucket adopt ID`.\n";
+    text += "If one of this cluster's own nodes used that ID earlier, add -former.\n";
   }
-  if (!report.losses.empty()) {
+  for (const ulid& id : report.losses.former_ids) {
+    text += "\nA node of this cluster used to have the ID " + format(id) + ".\n";
+    text += "Results for its period are partial until you run one of these commands:\n";
+    text += "  oklog bucket adopt " + format(id) + "\n  oklog bucket accept-loss\n";
+  }
+  if (report.losses.has_lost_data()) {
     text += "\n" + loss_lines(report.losses);
     text +=
         "Results for these time ranges are marked as partial until you run `oklog bucket "
@@ -72,17 +85,19 @@ std::string bucket_text(const api::bucket_report& report) {
 
 std::string adoption_text(const api::bucket_report& report, const ulid& old) {
   std::string text = "This cluster has adopted the data of cluster " + format(old) + "\n";
+  const bool is_former = is_former_id(report, old);
   for (const api::bucket_life& life : report.lives) {
     if (life.id != old || !life.to) continue;
     text += wrapped("You can now search that cluster's lines from " + bucket_time_text(life.from) +
                     " to " + bucket_time_text(life.to) + " (" + bytes_text(life.bytes) +
-                    "). Any lines that it had not uploaded are lost.");
+                    (is_former ? ")." : "). Any lines that it had not uploaded are lost."));
   }
   for (const std::string& store : report.untold) {
     text += wrapped(
         "Store " + printable(store) +
         " has not confirmed the adoption, so its results may omit these lines for a few minutes.");
   }
+  if (is_former) return text + "The adopted lines follow this cluster's retention periods.\n";
   return text + wrapped(
                     "The adopted lines keep their original retention periods, but those periods do "
                     "not apply to new lines. Add the old cluster's `oklog keep` rules again, "
@@ -98,7 +113,13 @@ std::string erased_versions_text(const api::erased_versions& done) {
 
 std::string accepted_losses_text(const api::bucket_losses& losses) {
   if (losses.empty()) return "There are no new losses in the bucket to accept.\n";
-  return loss_lines(losses) +
+  std::string text = loss_lines(losses);
+  for (const ulid& id : losses.former_ids) {
+    text += wrapped("The objects under the former ID " + format(id) +
+                    " stay in the bucket, and are not searched, erased or expired. You can still "
+                    "adopt them, or delete them with an S3 client.");
+  }
+  return text +
          "These losses are now accepted. Query results still mention them but are no longer "
          "partial.\n";
 }

@@ -7,6 +7,9 @@
 
 namespace oklog::cmd {
 
+// Returns true if the cluster has adopted `id` as an earlier ID of its own nodes.
+bool is_former_id(const api::bucket_report& report, const ulid& id);
+
 std::string bucket_text(const api::bucket_report& report);
 std::string adoption_text(const api::bucket_report& report, const ulid& old);
 std::string accepted_losses_text(const api::bucket_losses& losses);

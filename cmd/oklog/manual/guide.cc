@@ -358,9 +358,9 @@ constexpr command_guide command_guides[] = {
   oklog bucket adopt 01KAHX3V5Q8ZP4M2T7RB6N9CWD  # take over the data of a cluster that was lost
   oklog bucket accept-loss                       # stop reporting objects missing from the bucket
 )",
-     .words = "OLD-ID is the full ID of the lost cluster, as shown by `oklog bucket`.",
+     .words = "OLD-ID is the full ID of the other cluster, as shown by `oklog bucket`.",
      .actions = "adopt accept-loss erase-versions",
-     .groups = {{"FLAGS", "json"}}},
+     .groups = {{"FLAGS", "former json"}}},
     {.verb = "tls",
      .examples = R"(
   oklog tls certs n1,10.0.0.1 n2,10.0.0.2  # create a CA and two node certificates in ./certs

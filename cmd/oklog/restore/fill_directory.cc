@@ -7,6 +7,7 @@
 #include "features/backup/backup_contents.h"
 #include "features/backup/file_names.h"
 #include "features/backup/restored_gaps.h"
+#include "features/bucket/id_record.h"
 #include "features/hold/hold_record.h"
 #include "node/cluster/gossip.h"
 #include "node/cluster/new_formats.h"
@@ -341,6 +342,7 @@ result<> directory_filler::write_identity() {
   record.node = ulid{env_.random.next() >> 3, env_.random.next()};
   if (contents.complete_to != wall_time()) record.backup_to = contents.complete_to;
   TRY(restore_hold::put_on_hold(documents, record, contents.cluster, new_id()));
+  TRY(bucket::delete_id_records(documents, new_id()));
   outcome_.gaps = gaps_after_restore(outcome_);
   TRY(backup::record_restored_gaps(documents, outcome_.gaps, new_id()));
   TRY(env::write_file(fs_, options_.target, node::documents_name, documents.to_json()));

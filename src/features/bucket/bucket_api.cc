@@ -18,6 +18,7 @@ constexpr json_struct bucket_losses_json([](auto& f, auto& l) {
   f("damaged", l.damaged, named_losses_json);
   f("incomplete", l.incomplete, named_losses_json);
   f("days", l.days, named_losses_json);
+  f.optional("former_ids", l.former_ids);
 });
 
 constexpr json_struct bucket_life_json([](auto& f, auto& l) {
@@ -27,6 +28,7 @@ constexpr json_struct bucket_life_json([](auto& f, auto& l) {
   f("from", l.from);
   f("to", l.to);
   f("listed_until", l.listed_until);
+  f.optional("former", l.former);
 });
 
 constexpr json_struct bucket_neighbour_json([](auto& f, auto& n) {
@@ -72,7 +74,9 @@ env::awaitable<result<>> handle_adopt(bucket_admin* admin, const http::request& 
   if (admin == nullptr) co_return store_without_bucket();
   const auto id = parse_ulid(r.param("id").value_or(""));
   if (!id) co_return bad_request("parsing 'id': expected a cluster ID of 26 characters");
-  CO_TRY_LET(const bucket_report report, co_await admin->adopt(*id));
+  const std::string former(r.param("former").value_or("0"));
+  if (former != "0" && former != "1") co_return bad_request("parsing 'former': expected 0 or 1");
+  CO_TRY_LET(const bucket_report report, co_await admin->adopt(*id, former == "1"));
   co_return co_await out.send_json(200, json_text(to_json(report)) + "\n",
                                    http::json_headers::plain);
 }

@@ -2,6 +2,7 @@
 //
 //   GET  /-/bucket                Returns a bucket_report.
 //   POST /-/bucket/adopt?id=ID    Adopts the objects of cluster ID and returns a bucket_report.
+//                                 `former=1` declares that this cluster's nodes used that ID.
 //   POST /-/bucket/accept-loss    Accepts the current losses and returns them as bucket_losses.
 //   POST /-/bucket/erase-versions Deletes old object versions that contain erased lines, even for
 //                                 finished erasures, and returns an erased_versions.
@@ -37,7 +38,12 @@ struct bucket_losses {
   named_losses damaged;     // Objects without a valid footer.
   named_losses incomplete;  // Objects that omit records which were damaged on every disk.
   named_losses days;        // Days whose manifest was lost.
-  bool empty() const { return lost.count + damaged.count + incomplete.count + days.count == 0; }
+  // Earlier IDs of this cluster's nodes whose objects have not been adopted.
+  std::vector<ulid> former_ids;
+  bool has_lost_data() const {
+    return lost.count + damaged.count + incomplete.count + days.count > 0;
+  }
+  bool empty() const { return !has_lost_data() && former_ids.empty(); }
 };
 
 // Summarizes the objects of this cluster or of a cluster that it has adopted.
@@ -48,6 +54,7 @@ struct bucket_life {
   std::optional<wall_time> from;          // The start of the oldest stored hour.
   std::optional<wall_time> to;            // The end of the newest stored hour.
   std::optional<wall_time> listed_until;  // The end of the last day that has a manifest.
+  bool former = false;                    // True if this cluster's nodes used the ID earlier.
 };
 
 struct bucket_neighbour {
@@ -80,7 +87,7 @@ class bucket_admin {
  public:
   virtual ~bucket_admin() = default;
   virtual env::awaitable<bucket_report> report() = 0;
-  virtual env::awaitable<result<bucket_report>> adopt(ulid old) = 0;
+  virtual env::awaitable<result<bucket_report>> adopt(ulid old, bool is_former) = 0;
   virtual env::awaitable<result<bucket_losses>> accept_losses() = 0;
   virtual env::awaitable<result<erased_versions>> erase_versions() = 0;
   virtual env::awaitable<result<>> list_now() = 0;

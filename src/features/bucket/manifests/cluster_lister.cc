@@ -305,7 +305,8 @@ env::awaitable<result<>> cluster_lister::list_lives() {
     earlier_life life{*id, e.modified};
     const auto old = std::find_if(known_.lives.begin(), known_.lives.end(),
                                   [&](const earlier_life& l) { return l.cluster == life.cluster; });
-    if (old != known_.lives.end()) {
+    // An operator can change the reason from "restore" to "merge", which changes the size.
+    if (old != known_.lives.end() && life_text(*old).size() == e.bytes) {
       life.restored = old->restored;
     } else {
       const auto text = co_await client_.get(e.key, life_bytes_max, by_);

@@ -25,6 +25,9 @@ struct wanted_hours {
   // Returns true if the query can read the same data from a store's disk. Such an object is skipped
   // and is never reported as lost (rule B7).
   std::function<bool(const stored_object& object)> on_disk = {};
+  // Before this hour, the bucket also holds lines under a former ID that was not adopted. Those
+  // lines have not expired, although this cluster has no objects for them.
+  std::uint64_t unadopted_before = 0;
 };
 
 struct found_objects {

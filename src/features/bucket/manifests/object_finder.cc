@@ -24,7 +24,7 @@ found_objects object_finder::find() {
   const auto same = [](const object_ptr& a, const object_ptr& b) { return a->name == b->name; };
   objects.erase(std::unique(objects.begin(), objects.end(), same), objects.end());
 
-  if (begin_ != ~0ULL) since_ = std::max(since_, begin_);
+  if (begin_ != ~0ULL && what_.unadopted_before == 0) since_ = std::max(since_, begin_);
   if (since_ > what_.from) found_.covered.since = start_of_window(since_);
   write_sentences();
   return std::move(found_);
@@ -53,7 +53,7 @@ void object_finder::add_cluster(const stored_cluster& cluster, bool own) {
     begin_ = std::min(begin_, cluster.days.begin()->second->objects.front().name.where.window);
   }
   since_ = std::max(since_, origin.expired_before * windows_in_day);
-  note_since(cluster, origin.since);
+  note_since(cluster, own ? without_former_hours(origin.since) : origin.since);
 
   const auto continues_it = [&](const stored_cluster& other) {
     return std::any_of(other.lives.begin(), other.lives.end(),
@@ -137,6 +137,24 @@ void object_finder::note_restores(const stored_cluster& cluster) {
              " had not uploaded are lost. Its last partition in the bucket ends at " +
              format_rfc3339(start_of_window(*newest + 1))});
   }
+}
+
+// A cluster's first manifest counts all hours that have left the disks as never uploaded, but they
+// may have been uploaded under a former ID. The roster still reports any that were discarded.
+topic_floors object_finder::without_former_hours(const topic_floors& since) const {
+  std::uint64_t before = what_.unadopted_before;
+  for (const earlier_life& life : clusters_.front().lives) {
+    const auto former = std::ranges::find(clusters_, life.cluster, &stored_cluster::id);
+    if (life.restored || former == clusters_.end()) continue;
+    // A partition leaves the disks only after its day has a manifest (rule B4).
+    if (const auto day = former->last_listed_day()) {
+      before = std::max(before, (*day + 1) * windows_in_day);
+    }
+  }
+  const auto remaining = [before](std::uint64_t window) { return window > before ? window : 0; };
+  topic_floors::by_topic named = since.named();
+  for (auto& [topic, window] : named) window = remaining(window);
+  return topic_floors(remaining(since.others()), std::move(named));
 }
 
 // Raises `since_` to the latest retention cutoff of the requested topics. The default cutoff counts

@@ -33,6 +33,7 @@ class object_finder {
   void miss_manifests(const stored_cluster& cluster, std::uint64_t from_day,
                       std::uint64_t before_day);
   void note_restores(const stored_cluster& cluster);
+  topic_floors without_former_hours(const topic_floors& since) const;
   void note_since(const stored_cluster& cluster, const topic_floors& since);
   void write_sentences();
   bool wants(const object_name& name) const;

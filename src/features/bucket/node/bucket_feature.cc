@@ -50,6 +50,7 @@ class bucket_feature::impl {
                  [this] { return may_write(); },
                  [this](const std::string& job) { return turn_for(job); },
                  [this] { return ledger_.lost_records(); }},
+        former_ids_(context_, core.documents),
         verifier_(context_, ledger_, archive_),
         watch_(context_),
         uploader_(context_, ledger_, watch_),
@@ -65,11 +66,13 @@ class bucket_feature::impl {
   ~impl() { context_.store.log().set_bucket(nullptr); }
 
   const bucket_context& context() const { return context_; }
+  const former_ids& former() const { return former_ids_; }
   api::bucket_admin& admin() { return orders_; }
   bucket_verifier& verifier() { return verifier_; }
 
   void start(env::task_group& tasks) {
     tasks.spawn(watch_.run());
+    tasks.spawn(former_ids_.run());
     tasks.spawn(uploader_.run());
     tasks.spawn(manifests_.run());
     tasks.spawn(weeks_.run());
@@ -110,6 +113,7 @@ class bucket_feature::impl {
   bucket::index index_;
   copy_ledger ledger_;
   bucket_context context_;
+  former_ids former_ids_;
   erasure_archive archive_{context_};
   bucket_verifier verifier_;
   bucket_watch watch_;
@@ -117,22 +121,30 @@ class bucket_feature::impl {
   bucket_report report_;
   week_keeper weeks_;
   erasure_ledger erased_{context_};
-  manifest_keeper manifests_{context_, erased_};
+  manifest_keeper manifests_{context_, erased_, former_ids_};
   bucket_eraser eraser_;
   cache_cleaner cleaner_{context_, erased_};
   version_eraser versions_{context_, erased_, manifests_};
   bucket_remains remains_{context_, erased_, eraser_, archive_, manifests_, versions_};
-  bucket_orders orders_{context_, watch_, manifests_, versions_};
+  bucket_orders orders_{context_, watch_, manifests_, versions_, former_ids_};
 };
 
 bucket_feature::bucket_feature(const node_core& core) : core_(core) {
+  core.documents.add_private_kind(bucket::id_record_kind);
   if (core.store == nullptr || !core.settings.st.bucket.on()) return;
   impl_ = std::make_unique<impl>(core);
-  core.queries.local.use_bucket(std::make_shared<bucket_holder>(impl_->context()));
+  core.queries.local.use_bucket(std::make_shared<bucket_holder>(impl_->context(), impl_->former()));
 }
 
 bucket_feature::~bucket_feature() {
   core_.queries.local.use_bucket(nullptr);
+}
+
+// Saves the ID before the node can join another cluster. This happens even without -bucket, because
+// the flag may have been left out by mistake. The documents log a failure, which is retried later.
+env::awaitable<result<>> bucket_feature::open() {
+  (void)co_await record_cluster_id(core_.documents, core_.members.lone_id());
+  co_return result<>();
 }
 
 void bucket_feature::describe(cluster::member_data& self) const {

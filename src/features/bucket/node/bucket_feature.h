@@ -16,6 +16,7 @@ class bucket_feature final : public feature {
   explicit bucket_feature(const node_core& core);
   ~bucket_feature() override;
 
+  env::awaitable<result<>> open() override;
   void describe(cluster::member_data& self) const override;
   void start(env::task_group& tasks) override;
   void add_routes(http::router& routes) override;

@@ -38,6 +38,31 @@ copy_digest copy_digest_of(const bucket::stored_object& o) {
   return named;
 }
 
+// Reports the unadopted objects that overlap the hours of `question`.
+coverage unadopted_gaps(const std::vector<unadopted_objects>& all,
+                        const bucket_question& question) {
+  coverage gaps;
+  for (const unadopted_objects& objects : all) {
+    if (question.to < objects.from || objects.to < question.from) continue;
+    const std::string id = format(objects.cluster);
+    coverage_gap gap{gap_kind::unreadable, "", objects.from * window_ms,
+                     (objects.to + 1) * window_ms};
+    gap.text = objects.listed ? "the bucket holds lines between " + gap_time_text(gap.from_ms) +
+                                    " and " + gap_time_text(gap.to_ms)
+                              : std::string("the bucket may hold lines");
+    gap.text += " under the former cluster ID " + id;
+    if (objects.declined) {
+      gap.kind = gap_kind::lost;
+      gap.text += ", which an operator chose not to adopt";
+      gaps.given_up.push_back(std::move(gap));
+    } else {
+      gap.text += ". To search them, run `oklog bucket adopt " + id + "`";
+      gaps.add_missing(std::move(gap));
+    }
+  }
+  return gaps;
+}
+
 }  // namespace
 
 bool is_copy_of(const bucket::stored_object& object, const catalogue_partition& p) {
@@ -45,15 +70,27 @@ bool is_copy_of(const bucket::stored_object& object, const catalogue_partition& 
 }
 
 bucket_reach bucket_holder::reach_of(const query* asked, const cluster::roster& who) const {
-  const ulid id = identity_of(context_.members.self().data).cluster;
-  if (id == ulid()) return {};  // A cluster without an ID has no objects.
-  const bucket::contents_ptr known = context_.index.current();
-  bucket_reach reach = bucket_reach::of(asked, who, context_.store.log().rules(),
-                                        known ? known->adopted_before() : 0, present_window());
+  ulid id = identity_of(context_.members.self().data).cluster;
+  if (id == ulid()) id = cluster::oldest_lone_id(context_.members.all());
+  // A cluster without an ID has no objects, unless one of its stores used to have an ID.
+  if (id == ulid() && moved_below(who, asked) == 0) return {};
+  const bucket::contents_ptr known = own_listing();
+  std::uint64_t adopted_before = known ? known->adopted_before() : 0;
+  for (const unadopted_objects& objects : former_.unadopted()) {
+    adopted_before = std::max(adopted_before, objects.to + 1);
+  }
+  bucket_reach reach =
+      bucket_reach::of(asked, who, context_.store.log().rules(), adopted_before, present_window());
   // Until the bucket is listed, the node cannot know whether this cluster has adopted an older one,
   // so results for the time before this cluster was created may be incomplete.
   if (!known) reach.disks_from = std::max(reach.disks_from, window_of(id));
   return reach;
+}
+
+// Returns null if the last listing belongs to an ID that this node has just given up.
+bucket::contents_ptr bucket_holder::own_listing() const {
+  const ulid id = identity_of(context_.members.self().data).cluster;
+  return id == context_.index.cluster() ? context_.index.current() : nullptr;
 }
 
 std::uint64_t bucket_holder::present_window() const {
@@ -63,9 +100,9 @@ std::uint64_t bucket_holder::present_window() const {
 
 std::string bucket_holder::why_unlisted() const {
   std::string why = "older lines may be missing because this node ";
-  why += context_.index.current() ? "has been unable to list the bucket for more than " +
-                                        format_duration(context_.options.timing.listing_age_max())
-                                  : "has not listed the bucket since it started";
+  why += own_listing() ? "has been unable to list the bucket for more than " +
+                             format_duration(context_.options.timing.listing_age_max())
+                       : "has not listed the bucket since it started";
   const std::string& trouble = context_.client.trouble();
   return trouble.empty() ? why + ". Try again shortly" : why + ": " + trouble;
 }
@@ -76,7 +113,7 @@ bucket_findings bucket_holder::find(const bucket_question& what) const {
   if (what.from < reach.disks_from) {
     found.span.on_disks_since = bucket::start_of_window(reach.disks_from);
   }
-  const bool fresh = context_.index.fresh() != nullptr;
+  const bool fresh = own_listing() && context_.index.fresh();
   found.gaps_before = fresh ? reach.disks_from : reach.moved_before;
   if (found.gaps_before > 0 && !all_stores_pinned(what)) found.gaps_before = reach.read_before;
   // Without a recent listing, the bucket is probably unreachable, so avoid it where possible.
@@ -88,7 +125,9 @@ bucket_findings bucket_holder::find(const bucket_question& what) const {
     return found;
   }
   if (!fresh) found.gaps.add_missing(gap_kind::unreadable, why_unlisted());
-  found.contents = context_.index.current();
+  const std::vector<unadopted_objects> unadopted = former_.unadopted();
+  found.gaps.add(unadopted_gaps(unadopted, what));
+  found.contents = own_listing();
   if (!found.contents) return found;
 
   bucket::wanted_hours wanted{what.from, std::min(what.to, read_before - 1)};
@@ -97,6 +136,9 @@ bucket_findings bucket_holder::find(const bucket_question& what) const {
   }
   wanted.listed_before =
       moved_below(what.roster, what.asked);  // Adopted days need no manifest from this cluster.
+  for (const unadopted_objects& objects : unadopted) {
+    wanted.unadopted_before = std::max(wanted.unadopted_before, objects.to + 1);
+  }
   bucket::found_objects all = found.contents->find(wanted);
   found.objects = std::move(all.objects);
   if (all.covered.since && found.span.on_disks_since) {
@@ -105,7 +147,7 @@ bucket_findings bucket_holder::find(const bucket_question& what) const {
   // Gaps in a stale listing are not reported, because they may have been filled since.
   if (!fresh || (all.covered.missing.empty() && all.covered.given_up.empty())) return found;
   wanted.on_disk = [&what](const bucket::stored_object& o) { return is_on_a_disk(o, what); };
-  found.gaps = found.contents->find(wanted).covered;
+  found.gaps.add(found.contents->find(wanted).covered);
   found.gaps.since.reset();
   return found;
 }

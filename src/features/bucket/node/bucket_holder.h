@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "features/bucket/node/bucket_context.h"
+#include "features/bucket/node/former_ids.h"
 #include "node/coverage/bucket_reach.h"
 #include "node/query/old_hours.h"
 
@@ -34,8 +35,9 @@ struct bucket_findings {
 
 class bucket_holder final : public old_hours {
  public:
-  // `context` must outlive this object.
-  explicit bucket_holder(const bucket_context& context) : context_(context) {}
+  // The arguments must outlive this object.
+  bucket_holder(const bucket_context& context, const former_ids& former)
+      : context_(context), former_(former) {}
 
   bucket_findings find(const bucket_question& what) const;
   // Waits until the node has first listed the bucket, if a query from hour `window` must read it.
@@ -58,10 +60,12 @@ class bucket_holder final : public old_hours {
 
  private:
   bucket_reach reach_of(const query* asked, const cluster::roster& who) const;
+  bucket::contents_ptr own_listing() const;
   std::uint64_t present_window() const;
   std::string why_unlisted() const;
 
   const bucket_context& context_;
+  const former_ids& former_;
   mutable bool waited_in_vain_ = false;  // True if waiting for the first listing timed out.
 };
 

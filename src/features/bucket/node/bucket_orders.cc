@@ -30,8 +30,8 @@ env::awaitable<std::vector<std::string>> bucket_orders::tell_stores() {
   co_return untold;
 }
 
-env::awaitable<result<api::bucket_report>> bucket_orders::adopt(ulid old) {
-  CO_TRY(co_await manifests_.adopt(old));
+env::awaitable<result<api::bucket_report>> bucket_orders::adopt(ulid old, bool is_former) {
+  CO_TRY(co_await manifests_.adopt(old, is_former));
   std::vector<std::string> untold = co_await tell_stores();
   api::bucket_report now = co_await manifests_.report();
   now.untold = std::move(untold);
@@ -40,6 +40,7 @@ env::awaitable<result<api::bucket_report>> bucket_orders::adopt(ulid old) {
 
 env::awaitable<result<api::bucket_losses>> bucket_orders::accept_losses() {
   CO_TRY_LET(api::bucket_losses accepted, co_await manifests_.accept_losses());
+  CO_TRY_LET(accepted.former_ids, co_await former_.decline_all());
   (void)co_await tell_stores();  // Other stores catch up at their next listing.
   co_return accepted;
 }
@@ -55,6 +56,7 @@ env::awaitable<result<api::erased_versions>> bucket_orders::erase_versions() {
 env::awaitable<result<>> bucket_orders::list_now() {
   watch_.list_soon();  // Ensures a listing even if the requesting store disconnects.
   versions_.look_again();
+  former_.list_soon();
   const result<> listed = co_await context_.index.refresh_all();
   if (!listed) co_return fail(errc::unavailable, listed.error().what);
   co_return listed;

@@ -11,11 +11,15 @@ class bucket_orders final : public api::bucket_admin {
  public:
   // The arguments must outlive this object.
   bucket_orders(const bucket_context& context, bucket_watch& watch, manifest_keeper& manifests,
-                version_eraser& versions)
-      : context_(context), watch_(watch), manifests_(manifests), versions_(versions) {}
+                version_eraser& versions, former_ids& former)
+      : context_(context),
+        watch_(watch),
+        manifests_(manifests),
+        versions_(versions),
+        former_(former) {}
 
   env::awaitable<api::bucket_report> report() override { return manifests_.report(); }
-  env::awaitable<result<api::bucket_report>> adopt(ulid old) override;
+  env::awaitable<result<api::bucket_report>> adopt(ulid old, bool is_former) override;
   env::awaitable<result<api::bucket_losses>> accept_losses() override;
   env::awaitable<result<api::erased_versions>> erase_versions() override;
   env::awaitable<result<>> list_now() override;
@@ -28,6 +32,7 @@ class bucket_orders final : public api::bucket_admin {
   bucket_watch& watch_;
   manifest_keeper& manifests_;
   version_eraser& versions_;
+  former_ids& former_;
 };
 
 }  // namespace oklog::node

@@ -10,6 +10,8 @@ namespace {
 constexpr std::size_t neighbours_max = 256;
 // A running cluster writes a heartbeat once per `timing::hold`, but is sometimes a little late.
 constexpr int holds_until_dead = 2;
+// Allows for a heartbeat that was on its way when its node joined another cluster.
+constexpr duration last_heartbeat_delay_max = std::chrono::minutes(1);
 constexpr std::uint64_t heartbeat_bytes_max = 4096;
 
 std::string alive_key(const ulid& cluster) {
@@ -21,7 +23,8 @@ std::string alive_key(const ulid& cluster) {
 void cluster_lives::watch_id() {
   const ulid now = context_.index.cluster();
   if (now == id_ || now == ulid()) return;
-  if (id_ != ulid()) former_ids_.insert(id_);
+  // Only an operator adopts the ID that this node had before it joined another cluster.
+  if (id_ != ulid() && id_ != context_.members.lone_id()) former_ids_.insert(id_);
   former_ids_.erase(now);
   id_ = now;
   said_alive_.reset();
@@ -148,6 +151,8 @@ env::awaitable<result<>> cluster_lives::refuse_if_alive(ulid old) {
                                        format(node.data.api()) + " was active a moment ago");
   }
   CO_TRY_LET(const std::optional<wall_time> last, co_await last_alive(old));
+  const std::optional<wall_time> ended = former_.find(old).value_or(bucket::id_record()).ended;
+  if (last && ended && *last <= *ended + last_heartbeat_delay_max) co_return result<>();
   const wall_time now = context_.client.clock().value_or(wall_time());
   const duration own_age = context_.env.clock.now() -
                            from_unix_ms(static_cast<std::int64_t>(context_.index.cluster().ms()));
@@ -181,18 +186,34 @@ env::awaitable<result<>> cluster_lives::inherit_columns(ulid old) {
   co_return result<>();
 }
 
-env::awaitable<result<>> cluster_lives::adopt(ulid old) {
+// Corrects an earlier adoption that treated a former ID as a lost cluster.
+env::awaitable<result<>> cluster_lives::mark_as_former(bucket::contents_ptr known, ulid old) {
+  const bucket::stored_cluster& own = known->clusters().front();
+  const auto at = std::ranges::find(own.lives, old, &bucket::earlier_life::cluster);
+  if (at == own.lives.end() || !at->restored) co_return result<>();
+  const bucket::earlier_life life{old, wall_time(), false};
+  CO_TRY(co_await context_.client.put(bucket::key_of(own.id, life), bucket::life_text(life)));
+  co_return co_await context_.index.refresh_all();
+}
+
+env::awaitable<result<>> cluster_lives::adopt(ulid old, bool is_former) {
+  is_former = is_former || former_.find(old).has_value();
   CO_TRY(co_await context_.index.refresh());
   const ulid own = context_.index.cluster();
   if (old == own)
     co_return fail(errc::conflict,
                    "that is this cluster's own ID, and a cluster cannot adopt itself");
   const bucket::contents_ptr known = context_.index.current();
-  if (known && known->cluster(old) != nullptr) co_return result<>();
+  if (known && known->cluster(old) != nullptr) {
+    if (is_former) co_return co_await mark_as_former(known, old);
+    co_return result<>();
+  }
   CO_TRY(co_await refuse_if_taken(old));
   CO_TRY(co_await refuse_if_alive(old));
-  CO_TRY(co_await inherit_columns(old));
-  const bucket::earlier_life life{old};
+  if (!is_former) {
+    CO_TRY(co_await inherit_columns(old));
+  }
+  const bucket::earlier_life life{old, wall_time(), !is_former};
   CO_TRY(co_await context_.client.put(bucket::key_of(own, life), bucket::life_text(life)));
   // If two clusters adopt the same cluster at once, at least one notices and backs out (rule B12).
   const result<> alone = co_await refuse_if_taken(old);

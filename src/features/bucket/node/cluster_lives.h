@@ -9,12 +9,14 @@
 
 #include "features/bucket/bucket_api.h"
 #include "features/bucket/node/bucket_context.h"
+#include "features/bucket/node/former_ids.h"
 
 namespace oklog::node {
 
 class cluster_lives {
  public:
-  explicit cluster_lives(const bucket_context& context) : context_(context) {}
+  cluster_lives(const bucket_context& context, const former_ids& former)
+      : context_(context), former_(former) {}
 
   // Detects a change of the cluster's ID. Call this often, even while writes are not allowed.
   void watch_id();
@@ -26,7 +28,8 @@ class cluster_lives {
   std::vector<ulid> still_running() const;
 
   // Fails with `not_found`, with `conflict` if the adoption is refused, or with an S3 client error.
-  env::awaitable<result<>> adopt(ulid old);
+  // `is_former` declares that this cluster's nodes used the ID, even if there is no record of that.
+  env::awaitable<result<>> adopt(ulid old, bool is_former);
   // Returns the other clusters under the prefix that this cluster has not adopted.
   env::awaitable<result<std::vector<api::bucket_neighbour>>> neighbours();
 
@@ -39,8 +42,10 @@ class cluster_lives {
   env::awaitable<result<>> refuse_if_taken(ulid old);
   env::awaitable<result<>> refuse_if_alive(ulid old);
   env::awaitable<result<>> inherit_columns(ulid old);
+  env::awaitable<result<>> mark_as_former(bucket::contents_ptr known, ulid old);
 
   const bucket_context& context_;
+  const former_ids& former_;
   ulid id_;
   std::set<ulid> former_ids_;  // Earlier IDs of this cluster that are not yet adopted.
   std::optional<boot_time> said_alive_;

@@ -1,5 +1,7 @@
 #include "features/bucket/node/manifest_keeper.h"
 
+#include <algorithm>
+
 #include "features/bucket/node/shorter_times.h"
 #include "node/notices.h"
 #include "oklog/env/repeat.h"
@@ -32,6 +34,12 @@ api::bucket_life life_of(const bucket::stored_cluster& cluster) {
   return life;
 }
 
+bool is_former_id(const bucket::contents& known, const ulid& id) {
+  return std::ranges::any_of(known.clusters().front().lives, [&id](const auto& life) {
+    return life.cluster == id && !life.restored;
+  });
+}
+
 // Maps S3 errors to `unavailable`, because the request to this node did not cause them.
 error as_answer(error why) {
   if (why.code != errc::conflict && why.code != errc::not_found) why.code = errc::unavailable;
@@ -40,9 +48,11 @@ error as_answer(error why) {
 
 }  // namespace
 
-manifest_keeper::manifest_keeper(const bucket_context& context, erasure_ledger& erased)
+manifest_keeper::manifest_keeper(const bucket_context& context, erasure_ledger& erased,
+                                 const former_ids& former)
     : context_(context),
-      lives_(context),
+      former_(former),
+      lives_(context, former),
       times_(context),
       prover_(context),
       writer_(context, prover_, erased),
@@ -100,6 +110,9 @@ void manifest_keeper::look_at_coming_times(const bucket::contents& known) {
 api::bucket_losses manifest_keeper::losses(const bucket::contents& known) const {
   api::bucket_losses all;
   for (const bucket::stored_cluster& cluster : known.clusters()) writer_.add_losses(cluster, all);
+  for (const unadopted_objects& objects : former_.unadopted()) {
+    if (!objects.declined) all.former_ids.push_back(objects.cluster);
+  }
   return all;
 }
 
@@ -114,6 +127,9 @@ void manifest_keeper::add_losses(const bucket::contents& known, api::node_status
   add("bucket_objects_changed", all.damaged);
   add("bucket_objects_incomplete", all.incomplete);
   add("bucket_lists_lost", all.days);
+  for (const ulid& id : all.former_ids) {
+    s.attention.push_back(make_notice("bucket_former_id", {{"id", format(id)}}));
+  }
   for (const bucket::stored_cluster& cluster : known.clusters()) {
     for (const auto& [number, day] : cluster.days) {
       for (const bucket::seen_manifest& manifest : day->manifests) {
@@ -148,7 +164,9 @@ void manifest_keeper::add_status(api::node_status& s) const {
                      {"key", bucket::key_of(context_.index.cluster(), bucket::earlier_life{id})}}));
   }
   std::vector<std::string> others;
-  for (const ulid& id : known->strangers()) others.push_back(format(id));
+  for (const ulid& id : known->strangers()) {
+    if (!former_.find(id)) others.push_back(format(id));
+  }
   if (others.empty()) return;
   s.notes.push_back(make_notice("bucket_has_other_clusters", {{"n", std::to_string(others.size())},
                                                               {"ids", first_names(others)}}));
@@ -172,6 +190,7 @@ env::awaitable<api::bucket_report> manifest_keeper::report() {
   if (!known) co_return report;
   for (const bucket::stored_cluster& cluster : known->clusters()) {
     report.lives.push_back(life_of(cluster));
+    report.lives.back().former = is_former_id(*known, cluster.id);
   }
   report.losses = losses(*known);
   co_return report;
@@ -189,9 +208,9 @@ result<> manifest_keeper::check_may_write() const {
               "nodes do not support buckets. Check `oklog status`, then try again");
 }
 
-env::awaitable<result<>> manifest_keeper::adopt(ulid old) {
+env::awaitable<result<>> manifest_keeper::adopt(ulid old, bool is_former) {
   CO_TRY(check_may_write());
-  const result<> adopted = co_await lives_.adopt(old);
+  const result<> adopted = co_await lives_.adopt(old, is_former);
   if (!adopted) co_return as_answer(adopted.error());
   co_return adopted;
 }

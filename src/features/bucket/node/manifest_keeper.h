@@ -14,8 +14,8 @@ namespace oklog::node {
 
 class manifest_keeper {
  public:
-  // Both arguments must outlive this object. `bucket_watch` keeps the index fresh.
-  manifest_keeper(const bucket_context& context, erasure_ledger& erased);
+  // The arguments must outlive this object. `bucket_watch` keeps the index fresh.
+  manifest_keeper(const bucket_context& context, erasure_ledger& erased, const former_ids& former);
 
   env::awaitable<void> run();
   void add_status(api::node_status& s) const;
@@ -30,7 +30,7 @@ class manifest_keeper {
   const std::string& failure() const { return failure_; }
 
   env::awaitable<api::bucket_report> report();
-  env::awaitable<result<>> adopt(ulid old);
+  env::awaitable<result<>> adopt(ulid old, bool is_former);
   env::awaitable<result<api::bucket_losses>> accept_losses();
   result<> check_may_write() const;
 
@@ -43,6 +43,7 @@ class manifest_keeper {
   void look_at_coming_times(const bucket::contents& known);
 
   const bucket_context& context_;
+  const former_ids& former_;
   cluster_lives lives_;
   times_ledger times_;
   merge_prover prover_;
