@@ -65,6 +65,20 @@ result<erasure_request> erasure_of(const parameters& asked) {
   return parse_erasure_request(asked, erasure_test_now);
 }
 
+TEST_CASE("E20: the earliest confirmation survives merging and is not counted as a line",
+          "[erasure]") {
+  erasure early = plain_erasure(1, numbered_keys(0, 3));
+  early.list = with_closed_ranges(*early.list, {"web"}, early.facts);
+  erasure late = early;
+  CHECK_FALSE(early.confirmed_at());
+  early.add_confirmation(erasure_test_now);
+  late.add_confirmation(erasure_test_now + std::chrono::seconds(1));
+  const erasure merged = decode_erasure(encode_erasure(united(late, early))).value();
+  CHECK(merged.confirmed_at() == erasure_test_now);
+  CHECK(merged.state() == united(early, late).state());
+  CHECK(merged.lines() == 0);
+}
+
 TEST_CASE("erasure: an erasure can be written to a file and read back unchanged", "[erasure]") {
   prng random(1);
   for (int i = 0; i < 200; ++i) {

@@ -399,7 +399,7 @@ TEST_CASE("E5 history 9: a node that has just restarted does not return the eras
   c.send_hour(0, c.hour() - 2, 5, "kept");
   c.world.run_for(10s);
   REQUIRE(c.stop(3) == 0);
-  c.erase({{"q", "secret"}}, 0, true);
+  c.erase_unconfirmed({{"q", "secret"}});
   REQUIRE(c.start(3));
   CHECK_FALSE(has(c.get(3, "/store/_query?from=5h"), "secret"));
   CHECK(c.lines(3, "topic=web").size() == 5);

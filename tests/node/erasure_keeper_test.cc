@@ -207,8 +207,8 @@ TEST_CASE("E3 history 6: erasures made on both sides of a network split all rema
   keeper_cluster c(2);
   c.start_with_lines();
   c.split({0}, {1});
-  const ulid first = c.erase(secret_lines, 0, true);
-  const ulid second = c.erase({{"q", "other"}}, 1, true);
+  const ulid first = c.erase_unconfirmed(secret_lines, 0);
+  const ulid second = c.erase_unconfirmed({{"q", "other"}}, 1);
   c.heal();
   CHECK(c.soon_gone(first, 0));
   CHECK(c.soon_gone(second, 1));
@@ -270,6 +270,25 @@ TEST_CASE("E4: an erasure fails if it cannot be saved on enough disks", "[node]"
   CHECK(c.soon_gone(id));
 }
 
+TEST_CASE("E20: an erasure on a node that is cut off is confirmed when the network is repaired",
+          "[node]") {
+  keeper_cluster c(3);
+  c.start_with_lines();
+  c.split({0}, {1, 2});
+  const ulid id = c.erase_unconfirmed(secret_lines);
+  CHECK(c.lines(0, "q=secret").empty());
+  c.world.run_for(2min);
+  CHECK(c.says(0, "is not confirmed"));
+  CHECK(c.receipt(id).unconfirmed.value().lacking == std::vector<std::string>{"n1", "n2"});
+  c.heal();
+  c.world.run_for(20s);  // The stores record the confirmation without being asked for a receipt.
+  CHECK_FALSE(c.says(0, "is not confirmed"));
+  const wall_time asked = c.client_env().clock.now();
+  const api::erase_receipt receipt = c.receipt(id, 2);
+  CHECK(receipt.confirmed_at.value() > receipt.facts.confirmed + 2min);
+  CHECK(receipt.confirmed_at.value() < asked - 5s);
+}
+
 TEST_CASE("E12 history 24: a store that was down for a month does not bring erased lines back",
           "[node]") {
   keeper_cluster c(3);
@@ -278,13 +297,13 @@ TEST_CASE("E12 history 24: a store that was down for a month does not bring eras
   c.start_with_lines();
   REQUIRE(c.stop(2) == 0);
   const wall_time left = c.client_env().clock.now();
-  const ulid id = c.erase(secret_lines, 0, true);
+  const ulid id = c.erase_unconfirmed(secret_lines);
   REQUIRE(c.soon([&] { return c.receipt(id).gone_from == 2; }));
   CHECK_FALSE(c.receipt(id).gone);
   const api::place_receipt away = c.place(id, "n2");
   CHECK(away.state == "away");
   CHECK(std::chrono::abs(away.away_since.value() - left) < 2min);
-  CHECK_FALSE(c.says(0, "erasure"));
+  CHECK_FALSE(c.says(0, "has not finished"));
 
   c.skip(2h);
   CHECK(c.soon([&] {

@@ -283,6 +283,16 @@ TEST_CASE("K12: below the floor nothing is wanted or missed", "[node]") {
   CHECK(keeps.under_replicated() == 0);
 }
 
+TEST_CASE("repair: replicas that differ prove a shortage only if they hold too few records",
+          "[node]") {
+  planned_stores s({part({piece(0, 10, 1), piece(10, 5, 2)}, 7)});
+  s.add(b, {part({piece(0, 10, 1)}, 3)});
+  CHECK(plan_repair(s.view).lacks_replicas);
+  s.add(c, {part({piece(10, 5, 2)}, 4)});
+  CHECK(s.under_replicated() == 1);
+  CHECK_FALSE(plan_repair(s.view).lacks_replicas);
+}
+
 TEST_CASE("repair: a lone store that wants two copies says that it has one", "[node]") {
   planned_stores s({part({piece(0, 10, 1)}, 7)});
   CHECK(s.under_replicated() == 1);

@@ -47,6 +47,26 @@ TEST_CASE("repair: a store without its records is refilled until digests are equ
   CHECK(c.logged(1, "copied missing segments of a partition"));
 }
 
+TEST_CASE("repair: replicas are verified as soon as a store returns", "[node]") {
+  some_nodes c(std::vector<cluster::role>(2, cluster::role::store));
+  want_copies(c, 2);
+  for (std::size_t i = 0; i < 2; ++i) c.put_into_store(i, old_lines(c, 1, 100));
+  start_repairing(c);
+  c.world.run_for(std::chrono::milliseconds(1));
+  CHECK(c[0].repairer->verifying());
+  c.world.run_for(seconds(30));
+  c[1].member.state = cluster::state::dead;
+  c[1].member.since = c.client.env().clock.boot();
+  c.tell();
+  c.world.run_for(seconds(GENERATE(120, 123, 126)));
+  REQUIRE(c.number(0, under_replicated) == 1);
+  CHECK_FALSE(c[0].repairer->verifying());
+  c[1].member.state = cluster::state::alive;
+  c.tell();
+  c.world.run_for(std::chrono::milliseconds(500));
+  CHECK(c.number(0, under_replicated) == 0);
+}
+
 TEST_CASE("repair: it keeps its pace", "[node]") {
   some_nodes c(std::vector<cluster::role>(1, cluster::role::store));
   c.st.repair_bytes_per_second = 200;

@@ -319,6 +319,18 @@ TEST_CASE("status: where nothing is consumed it says for how long there is room"
   CHECK_THAT(attention, Catch::Contains("node " + c.id(0) + " has enough disk space to queue"));
 }
 
+TEST_CASE("status: partitions that only await verification are not called under-replicated",
+          "[node]") {
+  api::node_status s;
+  s.store.emplace();
+  s.store->under_replicated = 2;
+  s.store->oldest_under_replicated = from_unix_ms(0);
+  s.store->verifying = true;
+  const std::vector<std::string> warnings = warnings_in(s);
+  REQUIRE(warnings.size() == 1);
+  CHECK(warnings.front().starts_with("the stores are verifying replicas of 2 partitions"));
+}
+
 TEST_CASE("status: what wants attention is said in plain sentences, the most urgent first",
           "[node]") {
   api::node_status s;

@@ -78,7 +78,9 @@ class EraseInACluster(member.Case):
         self.assertEqual(away.stop(), 0)
         backup = shutil.copytree(pathlib.Path(away.where, "store"), pathlib.Path(self.where, "backup"))
 
-        self.assertIn("Erased 40 lines.", self.erase("-q", NAME.decode(), "-yes"))
+        # With three replicas, the erasure takes effect but is not confirmed until the third store returns (rule E20).
+        unconfirmed = oklog.run("erase", "-store", first.api, "-q", NAME.decode(), "-yes")
+        self.assertEqual((unconfirmed.returncode, self.receipt()["lines"]), (2, 40), unconfirmed.stderr)
         for node in (first, second):
             self.assertEqual(self.lines(node), OTHERS)
         oklog.until(lambda: self.receipt()["gone_from"] == 2, "two disks are clean")

@@ -78,6 +78,14 @@ test("cluster: a single node has 1 replica and is not under-replicated, with or 
   }
 });
 
+test("cluster: partitions that are being verified are distinguished from under-replicated ones", () => {
+  for (const verifying of [true, undefined]) {
+    const own = said("A", { store: { ...store, under_replicated: 4, verifying } });
+    const [node] = readStatus({ ...own, nodes: [member(own)] }).nodes;
+    assert.deepEqual([node!.lacking, node!.verifying], [4, verifying === true]);
+  }
+});
+
 test("cluster: the verdict takes precedence over the serving node's own counts", () => {
   const nodes = [member(said("A")), member(said("B")), member(null, "it is left", "left")];
   const down = { ...verdict, state: "problem", coverage: "partial", up: 2, down: ["C"], replicas: 3, problems: ["C is down"] };

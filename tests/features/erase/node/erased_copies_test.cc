@@ -297,6 +297,7 @@ TEST_CASE(
     "stores",
     "[node]") {
   copies_cluster c(2);
+  c.config[0].st.erase_delay = seconds(12);  // This outlasts the wait for a confirmation.
   c.start_cluster();
   c.send_hour(0, c.hour() - 5, 1, "secret");
   c.world.run_for(seconds(3));
@@ -309,7 +310,7 @@ TEST_CASE(
   const std::string queue = c.config[0].in.path + "/0";
   REQUIRE(c.named(0, queue).size() == 2);
 
-  const ulid id = c.erase(about_secrets, 0, true);
+  const ulid id = c.erase_unconfirmed(about_secrets);
   const auto gone_here = [&] { return c.receipt(id).gone_from == 1; };
   CHECK(!gone_here());
   CHECK(c.soon(gone_here));
@@ -349,7 +350,7 @@ TEST_CASE(
     c.world.run_for(seconds(15));
   }
 
-  const ulid id = c.erase(about_secrets, 0, true);
+  const ulid id = c.erase_unconfirmed(about_secrets);
   CHECK(c.soon([&] { return c.receipt(id).gone_from == 1; }));
   CHECK(c.files_with("secret").empty());
   CHECK(c.files_with("plain").size() == 1);

@@ -11,6 +11,7 @@
 
 #include "features/bucket/node/bucket_cluster.h"
 #include "features/erase/erase_api.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 #include "oklog/segment/block.h"
 
@@ -48,6 +49,14 @@ class erasure_cluster : public bucket_cluster {
     const auto done = confirm(preview->id, i, allow_partial);
     if (!done) FAIL(done.error().what);
     return done->id;
+  }
+  // Erases lines while too few stores are up. Fails the test unless the erasure stays unconfirmed.
+  ulid erase_unconfirmed(const parameters& question, std::size_t i = 0) {
+    const ulid id = find(question, i).value().id;
+    const auto done = confirm(id, i, true);
+    REQUIRE_FALSE(done);
+    REQUIRE(has_cause(done.error(), api::erasure_unconfirmed_cause));
+    return id;
   }
   result<std::vector<api::erase_receipt>> receipts(std::size_t i = 0, std::optional<ulid> id = {}) {
     api::erase_client client = admin(i);
