@@ -356,3 +356,72 @@ TEST_CASE(
   CHECK(has(all, "status=504"));
   CHECK_FALSE(has(all, "status=200"));
 }
+
+namespace {
+
+// Adds a stream whose `host` label is `host` to the same partition of a store.
+void store_host(some_nodes& c, std::size_t store, std::uint64_t stream, const std::string& host,
+                std::size_t lines) {
+  stream_labels known;
+  known.add(stream, std::make_shared<const label_set>(std::vector<label>{{"host", host}}));
+  c.put_into_store(store, test::lines(test::first_ms, 1, lines, "default", stream), known);
+}
+
+std::map<std::string, int> lines_by_host(const answer& got) {
+  std::map<std::string, int> lines;
+  const auto body = nlohmann::json::parse(got.body);
+  for (const auto& row : body["values"]) lines[row["value"].get<std::string>()] = row["lines"];
+  return lines;
+}
+
+}  // namespace
+
+TEST_CASE("K18: labels list the values of all differing replicas, and count common lines once",
+          "[node][cluster]") {
+  some_nodes c({role::store, role::store, role::store});
+  for (const std::size_t i : {1U, 2U}) store_host(c, i, 1, "both", 50);
+  store_host(c, 1, 2, "fuller", 20);
+  store_host(c, 2, 3, "smaller", 3);
+  const std::map<std::string, int> expected{{"both", 50}, {"fuller", 20}, {"smaller", 3}};
+  for (std::size_t i = 0; i < 3; ++i) {
+    const answer got = c.get(i, "/store/labels" + always + "&label=host");
+    CHECK(lines_by_host(got) == expected);
+    CHECK(nlohmann::json::parse(got.body)["all"]["lines"] == 73);
+    CHECK(got.header("X-Oklog-Coverage") == "full");
+  }
+}
+
+TEST_CASE("K18: labels are counted on a smaller replica if the fullest one fails at any moment",
+          "[node][cluster]") {
+  const int after_ms = GENERATE(range(0, 60, 4));
+  CAPTURE(after_ms);
+  some_nodes c({role::store, role::store, role::store});
+  for (const std::size_t i : {1U, 2U}) store_host(c, i, 1, "both", 50);
+  store_host(c, 1, 2, "fuller", 20);
+  c.world.net().set_latency(5ms, 5ms);
+  std::optional<answer> got;
+  c.ask_later(0, "/store/labels" + always + "&label=host", got);
+  c.world.run_for(after_ms * 1ms);
+  c.world.net().refuse("node1");
+  c.world.net().reset("node0", "node1");
+  REQUIRE(c.world.run_until([&] { return got.has_value(); }, 1min));
+  CHECK(lines_by_host(*got)["both"] == 50);
+}
+
+TEST_CASE("cluster labels: a node that freezes at any moment delays labels by at most six seconds",
+          "[node][cluster]") {
+  const int after_ms = GENERATE(range(0, 120, 8));
+  CAPTURE(after_ms);
+  some_nodes c(3);
+  for (const std::size_t i : {1U, 2U}) store_host(c, i, 1, "both", 50);
+  c.world.net().set_latency(5ms, 5ms);
+  std::optional<answer> got;
+  c.ask_later(0, "/store/labels" + always + "&label=host", got);
+  c.world.run_for(after_ms * 1ms);
+  c.host(1).pause();
+  const bool in_time = c.world.run_until([&] { return got.has_value(); }, 6s);
+  c.host(1).resume();
+  REQUIRE(c.world.run_until([&] { return got.has_value(); }, 1min));
+  CHECK(in_time);
+  CHECK(lines_by_host(*got)["both"] == 50);
+}

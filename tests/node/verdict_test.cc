@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "node/lettered_ids.h"
+#include "node/query/snapshot_coverage.h"
 #include "oklog/segment/store_segment.h"
 
 using namespace oklog;
@@ -355,4 +356,58 @@ TEST_CASE("K38: a missing site is degraded, unless one of its nodes answered wit
   CHECK(w.state_of() == coverage_state::degraded);
   w.called.expect_ingester(format(C), "ingester C");
   CHECK(w.state_of() == coverage_state::partial);
+}
+
+namespace {
+
+snapshot_coverage snapshots_of(const judged_world& w, const std::vector<ulid>& ingesters,
+                               const std::vector<ulid>& stores) {
+  snapshot_holders holders;
+  for (const ulid& id : ingesters) holders.ingesters.insert(format(id));
+  for (const ulid& id : stores) holders.stores.insert(format(id));
+  return {w.who, w.who.roster, holders, w.called, nullptr};
+}
+
+}  // namespace
+
+TEST_CASE("K43: a store without a snapshot stays missing if it responds later") {
+  judged_world w;
+  w.called = {};
+  w.called.expect_ingester(format(I), "ingester I");
+  w.answers(A);
+  w.answers(B);
+  const snapshot_coverage covered = snapshots_of(w, {I}, {A, B});
+  CHECK(covered.current().state == coverage_state::degraded);
+  w.answers(C);
+  CHECK(covered.current().state == coverage_state::degraded);
+  w.fails(B);
+  CHECK(covered.current().state == coverage_state::partial);
+}
+
+TEST_CASE("K43: an ingester that responded only to an abandoned attempt is missing") {
+  const judged_world w;
+  CHECK(snapshots_of(w, {I}, {A, B, C}).current().state == coverage_state::full);
+  CHECK(snapshots_of(w, {}, {A, B, C}).current().state == coverage_state::partial);
+}
+
+TEST_CASE("K43: a low-water mark from after the snapshots does not hide an ingester's queue") {
+  judged_world w;
+  w.who.to_ms = now_ms - 30 * minute_ms;
+  w.called.ingester_failed(format(I), "refused");
+  // According to the stores' rosters, the queue has only recent lines.
+  REQUIRE(snapshots_of(w, {I}, {A, B, C}).current().state == coverage_state::full);
+  w.who.marks[I] = {1, 1, now_ms - 45 * minute_ms};
+  CHECK(snapshots_of(w, {I}, {A, B, C}).current().state == coverage_state::partial);
+}
+
+TEST_CASE("K43: a retention cutoff that is reported later does not improve the coverage") {
+  judged_world w;
+  w.called.ingester_failed(format(I), "refused");
+  const snapshot_coverage covered = snapshots_of(w, {I}, {A, B, C});
+  coverage expired;
+  expired.since = w.who.now + 1h;
+  w.called.store_said(format(A), expired);
+  REQUIRE(w.state_of() == coverage_state::full);
+  CHECK(covered.current().state == coverage_state::partial);
+  CHECK_FALSE(covered.current().missing.empty());
 }

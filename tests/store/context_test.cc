@@ -3,7 +3,10 @@
 
 #include <catch2/catch.hpp>
 #include <map>
+#include <set>
+#include <sstream>
 
+#include "oklog/store/fetched_neighbours.h"
 #include "store/scan_world.h"
 
 using namespace oklog;
@@ -161,4 +164,153 @@ TEST_CASE("context: a block that cannot be read is noted once, and the others ar
   CHECK(out == format(rows[0].id) + "-a\n" + format(rows[1].id) + " hit\n");
   CHECK(writer.take_failures().size() == 1);
   CHECK(writer.take_failures().empty());
+}
+
+namespace {
+
+// Runs a context writer as a coordinating node does, with one list of blocks for each source.
+std::string fetched_contexts(const query& q, const std::vector<row>& rows,
+                             const std::vector<std::vector<block_ref>>& sources,
+                             std::size_t blocks_max) {
+  fetched_neighbours near;
+  context_writer writer(q, near);
+  for (const row& r : matching(q, rows)) writer.add(r.view());
+  std::string out;
+  for (std::size_t rounds = 0;; ++rounds) {
+    REQUIRE(rounds <= 3 * rows.size());
+    for (std::string piece; true; piece.clear()) {
+      const bool more = writer.advance(piece);
+      out += piece;
+      if (!more) break;
+    }
+    if (!writer.waits()) return out;
+    const std::vector<neighbour_ask> asks = writer.asks(40);
+    near.begin_round(asks);
+    for (const std::vector<block_ref>& blocks : sources) {
+      std::vector<batch> records;
+      std::vector<neighbour_stop> stops;
+      REQUIRE(give_neighbours(*find_in_blocks(q, blocks, 100, blocks_max), asks, 1 << 20, records,
+                              stops));
+      near.learn(records, stops);
+    }
+  }
+}
+
+std::string local_contexts(const query& q, const world& w, std::size_t blocks_max) {
+  context_writer writer(q, w.blocks, blocks_max);
+  for (const row& r : matching(q, w.rows)) writer.add(r.view());
+  std::string out;
+  for (std::string piece; true; piece.clear()) {
+    const bool more = writer.advance(piece);
+    out += piece;
+    if (!more) return out;
+  }
+}
+
+// Checks that each match is printed once, and that the lines of each group really are adjacent.
+// REQUIRES: the rows have unique IDs.
+void check_context_only_adds(const query& q, const std::vector<row>& rows, const std::string& out) {
+  std::map<ulid, const row*> by_id;
+  for (const row& r : rows) by_id[r.id] = &r;
+  std::multiset<ulid> printed;
+  const row* previous = nullptr;
+  std::istringstream lines(out);
+  for (std::string line; std::getline(lines, line);) {
+    if (line == "--") {
+      previous = nullptr;
+      continue;
+    }
+    const row* const shown = by_id.at(parse_ulid(line.substr(0, 26)).value());
+    if (line[26] == ' ') printed.insert(shown->id);
+    if (previous != nullptr) {
+      const auto is_of_source = [&](const auto& entry) {
+        return q.context.all_streams || (entry.second->topic == previous->topic &&
+                                         entry.first.stream() == previous->id.stream());
+      };
+      const auto next = std::find_if(by_id.upper_bound(previous->id), by_id.end(), is_of_source);
+      REQUIRE((next != by_id.end() && next->second == shown));
+    }
+    previous = shown;
+  }
+  std::multiset<ulid> expected;
+  for (const row& r : matching(q, rows)) expected.insert(r.id);
+  REQUIRE((printed == expected));
+}
+
+}  // namespace
+
+TEST_CASE("K44: with small limits, every match is printed and only adjacent lines are grouped",
+          "[store]") {
+  prng random(44);
+  for (int round = 0; round < 300; ++round) {
+    world w = unique_world(random, 1 + random.below(200));
+    std::vector<std::vector<block_ref>> sources(3);
+    std::vector<std::vector<row>> open(6);  // Each source has two series of blocks that overlap.
+    w.blocks.clear();
+    const auto seal = [&](std::size_t n) {
+      if (open[n].empty()) return;
+      w.blocks.push_back(memory_block(std::exchange(open[n], {})));
+      sources[n / 2].push_back(w.blocks.back());
+    };
+    for (const row& r : w.rows) {
+      const std::size_t n = random.below(open.size());
+      open[n].push_back(r);
+      if (random.chance(1, 2)) seal(n);
+    }
+    for (std::size_t n = 0; n < open.size(); ++n) seal(n);
+    const query q = make_query({{"q", "hit"},
+                                {"before", std::to_string(random.below(4))},
+                                {"after", std::to_string(1 + random.below(3))},
+                                {"context", random.chance(1, 4) ? "all" : "stream"}});
+    const std::size_t blocks_max = 1 + random.below(4);
+    CAPTURE(round, blocks_max);
+    check_context_only_adds(q, w.rows, local_contexts(q, w, blocks_max));
+    check_context_only_adds(q, w.rows, fetched_contexts(q, w.rows, sources, blocks_max));
+    REQUIRE(fetched_contexts(q, w.rows, sources, 1000) == expected_contexts(q, w));
+  }
+}
+
+TEST_CASE("K44: a match is printed although another line has the same ID", "[store]") {
+  const std::vector<row> rows{{ulid::make(1000, 1, 1), "t", "hit first"},
+                              {ulid::make(1001, 1, 2), "t", "hit on the clone"},
+                              {ulid::make(1001, 1, 2), "t", "hit on the original"}};
+  const query q = make_query({{"q", "hit"}, {"after", "1"}, {"format", "raw"}});
+  const world w{rows, {memory_block(rows)}};
+  const std::string expected = "hit first\nhit on the clone\n--\nhit on the original\n";
+  CHECK(local_contexts(q, w, 64) == expected);
+  CHECK(fetched_contexts(q, rows, {w.blocks}, 64) == expected);
+}
+
+TEST_CASE("K44: a match is printed although no source returns it as a neighbour", "[store]") {
+  const std::vector<row> rows{{ulid::make(1000, 1, 1), "t", "hit first"},
+                              {ulid::make(1001, 1, 2), "t", "hit second"},
+                              {ulid::make(1002, 1, 3), "t", "finished"}};
+  const query q = make_query({{"q", "hit"}, {"after", "1"}, {"format", "raw"}});
+  CHECK(fetched_contexts(q, rows, {{memory_block({rows[0], rows[2]})}}, 64) ==
+        "hit first\nfinished\n--\nhit second\n");
+}
+
+TEST_CASE("K44: a group with more matches than the writer remembers is printed whole", "[store]") {
+  world w;
+  std::string expected;
+  for (std::uint64_t i = 0; i < 150'000; ++i) {
+    w.rows.push_back({ulid::make(1000 + i, 1, i), "t", i % 3 == 0 ? "hit" : std::to_string(i)});
+    expected += w.rows.back().text + "\n";
+  }
+  w.blocks.push_back(memory_block(w.rows));
+  const query q = make_query({{"q", "hit"}, {"before", "1"}, {"after", "1"}, {"format", "raw"}});
+  CHECK((local_contexts(q, w, 64) + "149999\n" == expected));
+}
+
+TEST_CASE("K44: a queue whose blocks all have late lines does not hide other sources' context",
+          "[store]") {
+  world w;
+  w.rows = {{ulid::make(5000, 1, 1), "t", "hit"}, {ulid::make(5001, 1, 2), "t", "after"}};
+  w.blocks.push_back(memory_block(w.rows));
+  for (std::uint64_t i = 0; i < 3 * context_blocks_max; ++i) {
+    w.blocks.push_back(memory_block(
+        {{ulid::make(1000 + i, 2, i), "t", "late"}, {ulid::make(9000 + i, 3, i), "t", "new"}}));
+  }
+  const query q = make_query({{"q", "hit"}, {"after", "1"}, {"format", "raw"}});
+  CHECK(local_contexts(q, w, context_blocks_max) == "hit\nafter\n");
 }
