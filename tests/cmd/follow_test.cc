@@ -50,10 +50,8 @@ TEST_CASE("seen records: asked again is from ten seconds before the youngest rec
   CHECK(seen.begin() == ulid::lowest(noon - 10'000));
   (void)seen.is_new(record(noon - 5'000, 1, "late"), at(noon + 60'000));
   CHECK(seen.begin() == ulid::lowest(noon - 10'000));
-  CHECK(seen.size() == 2);
   seen.caught_up(at(noon + 8'000));
   CHECK(seen.begin() == ulid::lowest(noon - 2'000));
-  CHECK(seen.size() == 1);
 }
 
 TEST_CASE("seen records: a clock ahead of the store's does not skip what comes from others",
@@ -64,12 +62,26 @@ TEST_CASE("seen records: a clock ahead of the store's does not skip what comes f
   CHECK_FALSE(seen.is_new(record(noon + 3'600'000, 1, "from the future"), at(noon + 50'000)));
 }
 
-TEST_CASE("seen records: beyond the limit the oldest go, and are not asked for again", "[cmd]") {
+TEST_CASE("K45: -f can resume before a gap without printing a line again", "[cmd]") {
+  seen_records seen;
+  seen.begin_at(ulid::lowest(noon));
+  CHECK(seen.is_new(record(noon + 1000, 1, "old"), at(noon + 1000)));
+  CHECK(seen.is_new(record(noon + 90'000, 2, "new"), at(noon + 90'000)));
+  seen.go_back(ulid::lowest(noon + 30'000));
+  CHECK(seen.begin() == ulid::lowest(noon + 30'000));
+  seen.go_back(ulid::lowest(noon - 30'000));
+  CHECK(seen.begin() == ulid::lowest(noon));
+  CHECK_FALSE(seen.is_new(record(noon + 1000, 1, "old"), at(noon + 95'000)));
+}
+
+TEST_CASE("K46: -f knows when it has forgotten lines that it may receive again", "[cmd]") {
   seen_records seen(3);
-  for (std::uint64_t i = 1; i <= 5; ++i) CHECK(seen.is_new(record(noon, i, "x"), at(noon)));
-  CHECK(seen.size() == 3);
-  CHECK(seen.begin() == ulid::make(noon, 7, 3));
-  CHECK_FALSE(seen.is_new(record(noon, 3, "x"), at(noon)));
+  for (std::uint64_t i = 1; i <= 3; ++i) CHECK(seen.is_new(record(noon, i, "x"), at(noon)));
+  CHECK_FALSE(seen.may_repeat());
+  for (std::uint64_t i = 4; i <= 100; ++i) CHECK(seen.is_new(record(noon, i, "x"), at(noon)));
+  CHECK(seen.may_repeat());
+  seen.caught_up(at(noon + 60'000));
+  CHECK_FALSE(seen.may_repeat());
 }
 
 TEST_CASE("last lines: come back the other way round", "[cmd]") {

@@ -403,6 +403,65 @@ TEST_CASE(
   }
 }
 
+TEST_CASE("K45: a stream reports a partial history for as long as it cannot read it again",
+          "[node][cluster]") {
+  some_nodes c({role::store, role::store});
+  want_copies(c, 1);
+  c.world.run_for(1min);
+  c.put_into_store(1, old_lines(c, 1, 10));
+  c.world.net().block("node0", "node1");
+  c.world.net().reset("node0", "node1");
+  const seen s = c.watch(0, "q=&from=24h&format=json&summary");
+  c.world.run_for(5min);
+  CHECK(with(s, "has not been able to read all stored lines") > 0);
+  CHECK(with(s, "\"coverage\":\"full\"") == 0);
+  CHECK(with(s, "\"ulid\"") == 0);
+  c.world.net().heal();
+  c.world.run_for(10min);
+  CHECK(with(s, "\"ulid\"") == 10);
+  CHECK(with(s, "\"coverage\":\"full\"") == 1);
+}
+
+TEST_CASE("K46: beyond its memory, a stream reports a time range instead of repeating lines",
+          "[node][cluster]") {
+  some_nodes c({role::store, role::ingest});
+  c.memory.stream_memory = 32;
+  const std::size_t reader = c.join(role::ingeststore);
+  c.tell();
+  c.world.run_for(1min);
+  const seen s = c.watch(reader, "q=&format=json&summary");
+  c.world.run_for(1s);
+  c[1].member.state = cluster::state::dead;
+  c.tell();
+  const int sent = GENERATE(32, 200);
+  c.send(reader, numbered(0, sent));
+  c.world.run_for(20s);
+  c[1].member.state = cluster::state::alive;
+  c.tell();
+  c.world.run_for(20s);
+  CHECK(with(s, "\"ulid\"") == static_cast<std::size_t>(sent));
+  CHECK((with(s, "may be missing or repeated") > 0) == (sent > 32));
+}
+
+TEST_CASE("cluster stream: a new ingester's first lines are shown even if a store already has them",
+          "[node][cluster]") {
+  some_nodes c({role::store, role::store});
+  c.world.run_for(1min);
+  const seen s = c.watch(0, "q=");
+  c.world.run_for(1s);
+  const std::vector<cluster::member> known = c[0].members.all();
+  const std::size_t late = c.join(role::ingest);
+  c.tell();
+  c[0].members.set(known);
+  c.send(late, numbered(0, 5));
+  c.consume_at(1);
+  REQUIRE(c.consume_everything());
+  REQUIRE(count(s) == 0);
+  c.tell();
+  c.world.run_for(10s);
+  CHECK(count(s) == 5);
+}
+
 TEST_CASE("cluster stream: _stream and _query leave out what other nodes have", "[node][cluster]") {
   some_nodes c(2);
   c.send(0, "old here\n");

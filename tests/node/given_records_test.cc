@@ -4,24 +4,30 @@
 
 using namespace oklog;
 
-namespace {
-
-record_view at(std::uint64_t ms, std::string_view text) {
-  return {ulid::make(ms, 1, 1), "", text, false};
-}
-
-}  // namespace
-
-TEST_CASE("given records: the youngest are known, whatever comes again from before", "[node]") {
-  node::given_records given;
-  const std::uint64_t most = node::given_records_max;
-  for (std::uint64_t ms = 1; ms <= 2 * most; ++ms) REQUIRE(given.add(at(ms, "x")));
-  for (std::uint64_t ms = 1; ms <= 2 * most; ++ms) REQUIRE(given.add(at(ms, "x")) == (ms <= most));
+TEST_CASE("K46: a stream's memory is exact up to its limit, and then knows what it has forgotten",
+          "[node]") {
+  const std::uint64_t limit = GENERATE(1, 5, 1000);
+  node::given_records given(limit);
+  const auto id = [](std::uint64_t ms) { return ulid::make(ms, 1, 1); };
+  for (std::uint64_t ms = 1; ms <= limit; ++ms) REQUIRE(given.add(id(ms), "x"));
+  CHECK_FALSE(given.forgotten_to());
+  const std::uint64_t last = 100 * limit;
+  for (std::uint64_t ms = limit + 1; ms <= last; ++ms) REQUIRE(given.add(id(ms), "x"));
+  REQUIRE(given.forgotten_to());
+  const std::uint64_t forgotten = given.forgotten_to()->ms();
+  CHECK(last - forgotten >= limit);
+  CHECK(last - forgotten <= limit + limit / 10 + 32);
+  CHECK(given.may_have_forgotten(id(forgotten)));
+  for (std::uint64_t ms = forgotten + 1; ms <= last; ++ms) {
+    REQUIRE_FALSE(given.may_have_forgotten(id(ms)));
+    REQUIRE_FALSE(given.add(id(ms), "x"));
+  }
 }
 
 TEST_CASE("given records: K1: two records of one id are two", "[node]") {
-  node::given_records given;
-  CHECK(given.add(at(1, "x")));
-  CHECK(given.add(at(1, "y")));
-  CHECK_FALSE(given.add(at(1, "x")));
+  node::given_records given(64);
+  const ulid id = ulid::make(1, 1, 1);
+  CHECK(given.add(id, "x"));
+  CHECK(given.add(id, "y"));
+  CHECK_FALSE(given.add(id, "x"));
 }

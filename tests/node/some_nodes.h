@@ -111,6 +111,7 @@ class some_nodes {
   env::task_group tasks;
   node::ingest_options in;
   node::store_options st;
+  node::memory_limits memory;  // This applies to nodes that join later.
 
  private:
   void add(cluster::role role, std::size_t number);

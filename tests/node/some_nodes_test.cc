@@ -77,7 +77,7 @@ void some_nodes::add(cluster::role role, std::size_t number) {
   }
   REQUIRE(world.run(open_parts(p)));
   p.queries = std::make_unique<node::query_services>(p.env, p.ingester.get(), p.storer.get(),
-                                                     p.live, p.members, p.registry);
+                                                     p.live, p.members, p.registry, memory);
   p.member.id =
       p.storer ? parse_ulid(p.storer->log().store_id()).value() : ulid{1000 + number, number};
   p.member.data.role = role;

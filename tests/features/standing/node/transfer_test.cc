@@ -266,6 +266,20 @@ TEST_CASE("transfer: a destination that is down for hours receives every line la
   t.stop();
 }
 
+TEST_CASE("K45: an output whose end time passes while it follows also sends what its stream missed",
+          "[node]") {
+  one_node n(5);
+  REQUIRE(n.start());
+  running_transfer t(n.world, n.client, n.api());
+  t.to_ms = static_cast<std::uint64_t>(unix_ms(n.client.env().clock.now() + 12s));
+  t.start();
+  n.world.run_for(11s);
+  push_dated(n, 20min, 0, 3);  // A stream omits lines that are this late.
+  t.wait();
+  CHECK(t.other->lines.size() == 3);
+  CHECK(t.loop().read().missing.empty());
+}
+
 TEST_CASE("transfer: an output with an end time finishes and reports any missing nodes", "[node]") {
   whole_nodes c(2);
   c.start_all();
