@@ -34,6 +34,11 @@ foreach(seed 1 2990001 3000001 4000001 5000001 6000001 7000001 7500001 8000001 8
                  PROPERTIES PROCESSORS 2)
 endforeach()
 
+# In this range, four consecutive seeds are needed to cover erasures, a lone node that grows, and many services.
+oklog_add_test(cluster.short.10000001
+               COMMAND simulate cluster --no-progress --seed 10000001 --count 4 --nodes 3 --seconds 30
+               PROPERTIES PROCESSORS 2)
+
 # The full tier runs a fixed number of histories, so that its result does not depend on the machine's speed.
 # The long tier continues each range for as many histories as fit into --minutes, and prints how many those were.
 oklog_histories(histories      full 60  --seed 1 --count 60 --seconds 60)
@@ -60,6 +65,8 @@ oklog_histories(drops          full 15  --seed 9500001 --count 8 --nodes 3 --sec
 oklog_histories(drops.more     long 300 --seed 9500009 --count 200 --minutes 10 FAIL_ON "dropped by rules: 0")
 oklog_histories(sites          full 20  --seed 9750001 --count 8 FAIL_ON "site-wipe 0")
 oklog_histories(sites.more     long 450 --seed 9750009 --count 492 --minutes 10)
+oklog_histories(clients        full 40  --seed 10000001 --count 16 FAIL_ON "checked [a-z ]*: 0")
+oklog_histories(clients.more   long 450 --seed 10000017 --count 484 --minutes 10 FAIL_ON "checked [a-z ]*: 0")
 
 # These histories failed once. They run first within their tier, so that CI is least likely to skip them.
 file(STRINGS ${CMAKE_SOURCE_DIR}/tests/testing/history/seeds.txt lines REGEX "^[0-9]")

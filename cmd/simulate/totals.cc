@@ -82,6 +82,18 @@ constexpr std::pair<const char*, std::uint64_t template_figures::*> template_cou
     {"records erased from template blocks", &template_figures::erased},
     {"template blocks in the bucket", &template_figures::uploaded}};
 
+using history::demanding_figures;
+
+constexpr std::pair<const char*, std::uint64_t demanding_figures::*> demanding_counters[] = {
+    {"histories with demanding clients", &demanding_figures::histories},
+    {"checked complete results with many matches and context", &demanding_figures::context_results},
+    {"checked results whose reader paused", &demanding_figures::paused_results},
+    {"checked complete lists of labels", &demanding_figures::label_lists},
+    {"checked periods in which a stream was complete", &demanding_figures::stream_checks},
+    {"checked splits that healed after a node was down", &demanding_figures::brief_splits},
+    {"checked lone nodes that grew with an archive", &demanding_figures::grown_nodes},
+    {"checked erasures that were not confirmed", &demanding_figures::unconfirmed_erasures}};
+
 // `expected`: the tests fail if one of them is zero.
 template <class Counters, class Figures>
 void print_figures(const Counters& all, const Figures& figures, bool expected) {
@@ -119,6 +131,8 @@ void totals::add(const totals& other) {
     sum.erasing.*counter += other.sum.erasing.*counter;
   for (const auto& [what, counter] : template_counters)
     sum.templates.*counter += other.sum.templates.*counter;
+  for (const auto& [label, counter] : demanding_counters)
+    sum.demanding.*counter += other.sum.demanding.*counter;
   for (const auto& [what, times] : other.sum.faults) sum.faults[what] += times;
 }
 
@@ -130,6 +144,7 @@ std::string totals::line() const {
   for (const auto& [what, counter] : keeping_counters) out << ' ' << sum.keeping.*counter;
   for (const auto& [what, counter] : erasing_counters) out << ' ' << sum.erasing.*counter;
   for (const auto& [what, counter] : template_counters) out << ' ' << sum.templates.*counter;
+  for (const auto& [label, counter] : demanding_counters) out << ' ' << sum.demanding.*counter;
   for (const history::fault f : history::all_faults) {
     const auto at = sum.faults.find(f);
     out << ' ' << (at == sum.faults.end() ? 0 : at->second);
@@ -150,6 +165,7 @@ bool totals::read(const std::string& line) {
   for (const auto& [what, counter] : keeping_counters) in >> sum.keeping.*counter;
   for (const auto& [what, counter] : erasing_counters) in >> sum.erasing.*counter;
   for (const auto& [what, counter] : template_counters) in >> sum.templates.*counter;
+  for (const auto& [label, counter] : demanding_counters) in >> sum.demanding.*counter;
   for (const history::fault f : history::all_faults) {
     std::uint64_t times = 0;
     in >> times;
@@ -202,6 +218,7 @@ void totals::print(double real) const {
   print_figures(keeping_counters, s.keeping, s.erasing.histories == 0);
   print_figures(erasing_counters, s.erasing, true);
   print_figures(template_counters, s.templates, true);
+  print_figures(demanding_counters, s.demanding, false);
   std::printf("  answers: %" PRIu64 " full, %" PRIu64 " degraded, %" PRIu64 " partial, %" PRIu64
               " none; streams %" PRIu64 "\n  disk errors that were reported: %" PRIu64
               "\n  faults:",

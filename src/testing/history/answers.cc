@@ -97,9 +97,13 @@ std::string question::choice() const {
 }
 
 bool answer_claim::must_hide(const sent_line::record& r, duration asked) const {
-  return std::ranges::any_of(r.erased, [&](const auto& by) {
+  const auto binds = [&](const auto& by) {
     return by.second < asked && (coverage == claim::complete || knew.contains(by.first));
-  });
+  };
+  const auto binds_here = [&](const auto& by) {
+    return by.second < asked && knew.contains(by.first);
+  };
+  return std::ranges::any_of(r.erased, binds) || std::ranges::any_of(r.unconfirmed, binds_here);
 }
 
 std::size_t record_end(std::string_view body, std::size_t from) {
@@ -110,16 +114,21 @@ std::size_t record_end(std::string_view body, std::size_t from) {
 
 result<std::vector<answer_line>> read_lines(std::string_view body) {
   std::vector<answer_line> lines;
+  bool after_gap = false;
   while (!body.empty()) {
     const std::size_t end = record_end(body);
     if (end == body.npos) return wrong("the answer ends in the middle of a line");
     const std::string_view line = body.substr(0, end);
     body.remove_prefix(end + 1);
-    if (line == "--") continue;
+    if (line == "--") {
+      after_gap = true;
+      continue;
+    }
     if (line.size() <= ulid::text_size) return wrong("a line without an id in the answer");
     TRY_LET(const ulid id, parse_ulid(line.substr(0, ulid::text_size)));
     const bool context = line[ulid::text_size] == '-';
-    lines.push_back({id, line.substr(ulid::text_size + 1), context});
+    lines.push_back({id, line.substr(ulid::text_size + 1), context, after_gap});
+    after_gap = false;
   }
   return lines;
 }
@@ -147,9 +156,9 @@ result<> check_hidden(const answer_claim& says, duration asked,
     TRY_LET(const std::uint64_t number, book.identify(l.text));
     for (const sent_line::record& r : book[number].records) {
       if (r.id != l.id || !says.must_hide(r, asked)) continue;
+      const auto& [erasure, time] = *(r.erased.empty() ? r.unconfirmed : r.erased).begin();
       return wrong("E5: it has " + format(r.id) + " of " + shown(book[number]) + ", erased by " +
-                   format(r.erased.begin()->first) + " at " +
-                   format_duration(r.erased.begin()->second));
+                   format(erasure) + " at " + format_duration(time));
     }
   }
   return {};
@@ -190,6 +199,14 @@ result<> check_complete(const question& q, const answer_claim& says, duration as
     return wrong("an answer that says it is complete lacks " + shown(line));
   }
   return {};
+}
+
+result<> check_answer(const question& q, const answer_claim& says, duration asked,
+                      const std::string& body, ledger& book) {
+  TRY_LET(const auto lines, read_lines(body));
+  TRY(check_sound(q, lines, book));
+  TRY(check_hidden(says, asked, lines, book));
+  return check_complete(q, says, asked, lines, book);
 }
 
 result<> check_count(const question& q, const answer_claim& says, duration asked,
@@ -279,6 +296,88 @@ result<> check_context(const answer_claim& says, duration asked, std::uint64_t n
                  " without its neighbour " + shown(book[n]));
   }
   return {};
+}
+
+namespace {
+
+// Returns true if a complete result of `q` would have to contain this record if it matched.
+bool owes_record(const question& q, const answer_claim& says, duration asked, const ulid& id,
+                 const ledger& book) {
+  const sent_line& line = *book.line_of(id);
+  if (id < q.from || id > q.to || book.may_be_erased(line, id)) return false;
+  const wanted_records w = wanted(q, says, asked, line);
+  if (std::ranges::count(w.committed, id) > 0) return true;
+  return line.times_sent == 1 && w.sure == 1 && book.answers_owe(*book.identify(line.text), asked);
+}
+
+result<> check_adjacent(const question& q, context_scope scope, const answer_claim& says,
+                        duration asked, const ulid& first, const ulid& second, const ledger& book) {
+  const std::string pair = format(first) + " and " + format(second) + " are shown as adjacent";
+  if (second <= first) return wrong(pair + ", but are out of order");
+  const sent_line& line = *book.line_of(first);
+  for (const ulid& id : book.records_between(first, second)) {
+    const sent_line& other = *book.line_of(id);
+    const bool in_stream = id.stream() == first.stream() && other.topic == line.topic;
+    const bool by_labels = scope == context_scope::labels && same_source(line, other);
+    const bool by_time = scope == context_scope::all && (q.topic.empty() || other.topic == q.topic);
+    if (!(in_stream || by_labels || by_time) || !owes_record(q, says, asked, id, book)) continue;
+    return wrong(pair + ", but " + shown(other) + " lies between them");
+  }
+  return {};
+}
+
+const std::string& value_of(std::string_view label, const sent_line& line) {
+  return label == "topic" ? line.topic : label == "host" ? line.host : line.app;
+}
+
+}  // namespace
+
+result<> check_with_context(const question& q, context_scope scope, const answer_claim& says,
+                            duration asked, const std::vector<answer_line>& lines, ledger& book) {
+  std::vector<answer_line> matches;
+  for (const answer_line& l : lines) {
+    TRY_LET(const std::uint64_t number, book.identify(l.text));
+    TRY(book.seen(number, l.id));
+    if (!l.context) matches.push_back(l);
+  }
+  std::ranges::sort(matches, {}, &answer_line::id);  // The groups of two sources may overlap.
+  TRY(check_sound(q, matches, book));
+  TRY(check_hidden(says, asked, lines, book));
+  TRY(check_complete(q, says, asked, matches, book));
+  for (std::size_t i = 1; says.coverage == claim::complete && i < lines.size(); ++i) {
+    if (lines[i].after_gap) continue;
+    TRY(check_adjacent(q, scope, says, asked, lines[i - 1].id, lines[i].id, book));
+  }
+  return {};
+}
+
+result<> check_values(std::string_view label, const answer_claim& says, duration asked,
+                      const std::set<std::string>& values, const ledger& book) {
+  if (says.coverage != claim::complete) return {};
+  const auto hidden = [&](const sent_line::record& r) { return says.must_hide(r, asked); };
+  std::map<std::string, bool> all_erased;
+  for (std::uint64_t n = 0; n < book.size(); ++n) {
+    const sent_line& line = book[n];
+    const std::string& value = value_of(label, line);
+    if (value.empty() || line.times_sent == 0) continue;
+    all_erased.try_emplace(value, true).first->second &=
+        line.records.size() == line.times_sent && std::ranges::all_of(line.records, hidden);
+    if (values.contains(value) || !book.answers_owe(n, asked)) continue;
+    if (!surely_in_range(question{}, says, line)) continue;
+    return wrong("a complete list lacks the value \"" + value + "\" of " + shown(line));
+  }
+  for (const auto& [value, erased] : all_erased) {
+    if (!erased || !values.contains(value)) continue;
+    return wrong("E5: the list has the value \"" + value + "\", whose lines have all been erased");
+  }
+  return {};
+}
+
+result<> check_coverage_order(std::string_view header, std::string_view summary) {
+  const auto rank = [](std::string_view s) { return s == "full" ? 0 : s == "degraded" ? 1 : 2; };
+  if (header.empty() || summary.empty() || rank(header) <= rank(summary)) return {};
+  return wrong("the coverage improved from " + std::string(header) + " in the header to " +
+               std::string(summary) + " in the summary");
 }
 
 }  // namespace oklog::history

@@ -50,6 +50,7 @@ struct answer_line {
   ulid id;
   std::string_view text;
   bool context = false;
+  bool after_gap = false;  // True if a "--" separates this line from the previous one.
 };
 // Where the record at `from` has its last line feed; npos if that has not come. In a stack trace,
 // and only there, each line but the last ends with a colon.
@@ -66,11 +67,27 @@ result<> check_hidden(const answer_claim& says, duration asked,
 // Where it claims to be complete: everything is there that was promised when it was asked.
 result<> check_complete(const question& q, const answer_claim& says, duration asked,
                         const std::vector<answer_line>& lines, const ledger& book);
+// Applies the three checks above to the body of a response.
+result<> check_answer(const question& q, const answer_claim& says, duration asked,
+                      const std::string& body, ledger& book);
 // Of a number of matches.
 result<> check_count(const question& q, const answer_claim& says, duration asked,
                      std::uint64_t count, const ledger& book);
 // Of one line with its neighbours before and after: those that its sender sent.
 result<> check_context(const answer_claim& says, duration asked, std::uint64_t number,
                        const std::vector<answer_line>& lines, const ledger& book);
+
+// Lists the lines from which a match's context is taken.
+enum class context_scope { stream, labels, all };
+// Checks a result with context and any number of matches. Its matches must pass the same checks as
+// a result without context. If it is complete, it must also mark every gap between two lines.
+result<> check_with_context(const question& q, context_scope scope, const answer_claim& says,
+                            duration asked, const std::vector<answer_line>& lines, ledger& book);
+// Checks the listed values of `label`, which is "topic", "host" or "app". A complete list has the
+// value of every acknowledged line, and no value whose lines have all been erased.
+result<> check_values(std::string_view label, const answer_claim& says, duration asked,
+                      const std::set<std::string>& values, const ledger& book);
+// Checks that a summary reports no better coverage than the header did. Either may be empty.
+result<> check_coverage_order(std::string_view header, std::string_view summary);
 
 }  // namespace oklog::history

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "oklog/api/roster_api.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 #include "oklog/http/url.h"
 #include "oklog/record/topic.h"
@@ -112,6 +114,30 @@ env::awaitable<std::size_t> erasing_admin::living_nodes(std::size_t seen_by) {
   co_return static_cast<std::size_t>(std::ranges::count_if(list_in(body, "members"), alive));
 }
 
+// Compares the disks that have had the erasure with the node's roster (rule E20). Returns an empty
+// string if enough stores have saved it.
+std::string erasing_admin::missing_quorum(std::size_t node, const ulid& erasure) const {
+  const auto file = nodes_.host(node).stored().contents(store_dir + "/roster.json");
+  const auto roster = api::parse_roster(file.value_or(""));
+  if (!roster) return "";
+  std::multiset<std::string> sites;  // Both sets have one entry for each store.
+  std::multiset<std::string> saving_sites;
+  for (const cluster::store_entry* store : roster->counted()) {
+    if (store->admitted) sites.insert(store->site);
+  }
+  for (const auto& [id, store] : roster->stores()) {
+    if (erasures_.all().at(erasure).stores.contains(format(id))) saving_sites.insert(store.site);
+  }
+  const auto has_several = [](const auto& all) {
+    return !all.empty() && *all.begin() != *all.rbegin();
+  };
+  const std::size_t required = std::min<std::size_t>(roster->factor(), sites.size());
+  if (saving_sites.size() < required) {
+    return std::to_string(saving_sites.size()) + " of " + std::to_string(required) + " stores";
+  }
+  return has_several(sites) && !has_several(saving_sites) ? "one site" : "";
+}
+
 env::awaitable<result<>> erasing_admin::find_and_confirm(std::size_t node, question wish,
                                                          duration thinks) {
   api::erase_client client = client_of(node);
@@ -119,8 +145,17 @@ env::awaitable<result<>> erasing_admin::find_and_confirm(std::size_t node, quest
   CO_TRY_LET(const api::erase_preview preview, co_await client.find(parameters_of(wish)));
   co_await world_.loop().sleep(thinks);
   const std::size_t living_before = co_await living_nodes(node);
-  CO_TRY_LET(const api::erase_confirmation done, co_await client.confirm(preview.id, true));
+  const auto outcome = co_await client.confirm(preview.id, true);
+  if (!outcome && has_cause(outcome.error(), api::erasure_unconfirmed_cause)) {
+    if (outcome.error().code != errc::timeout) wrong_("E20: the status is not 504");
+    erasures_.note_unconfirmed(preview.id, node);
+  }
+  if (!outcome) co_return outcome.error();
+  const api::erase_confirmation& done = *outcome;
   if (!erasures_.confirm(done.id, begun)) co_return result<>{};
+  if (const std::string saved = missing_quorum(node, done.id); !saved.empty()) {
+    wrong_("E20: " + text_of(node) + " has confirmed " + format(done.id) + " with only " + saved);
+  }
   const std::size_t disks = erasures_.all().at(done.id).disks.size();
   const std::size_t living_after = co_await living_nodes(node);
   if (disks < std::min({living_before, living_after, disks_of_an_erasure})) {
@@ -148,7 +183,7 @@ env::awaitable<void> erasing_admin::erase(fault_event e) {
   if (!done) {
     ++figures_.failed;
     if (done.error().code == errc::invalid) wrong_("an erasure is refused: " + done.error().what);
-    co_return;
+    if (!has_cause(done.error(), api::erasure_unconfirmed_cause)) co_return;
   }
   env::task_group asking(world_.loop());
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
@@ -197,6 +232,7 @@ env::awaitable<result<api::erase_receipt>> erasing_admin::read_receipt(std::size
   CO_TRY_LET(auto receipts, co_await env::with_timeout(world_.loop(), admin_patience, "a receipt",
                                                        std::move(asking)));
   if (receipts.size() != 1) co_return fail(errc::corruption, "the answer has no receipt");
+  if (receipts[0].confirmed_at) erasures_.note_confirmed_receipt(id);
   for (std::size_t i = 0; i < had.size(); ++i) check_receipt(receipts[0], node, i, had[i]);
   co_return std::move(receipts[0]);
 }

@@ -33,6 +33,7 @@ class erasing_admin {
   question draw_wish(const fault_event& e);
   api::erase_client client_of(std::size_t node);
   env::awaitable<std::size_t> living_nodes(std::size_t seen_by);
+  std::string missing_quorum(std::size_t node, const ulid& erasure) const;
   env::awaitable<result<>> find_and_confirm(std::size_t node, question wish, duration thinks);
   env::awaitable<result<api::erase_receipt>> read_receipt(std::size_t node, ulid id);
   void check_receipt(const api::erase_receipt& r, std::size_t asked, std::size_t node,

@@ -58,6 +58,7 @@ void erasure_judge::on_rename(std::size_t node, const std::string& from, const s
   seen_erasure* const seen = late ? &all_.at(e->facts.id) : enter(node, *e);
   if (seen == nullptr) return;
   seen->disks.insert(node);
+  seen->stores.insert(id_of(nodes_.host(node).stored(), store_dir));
   objects_.refresh();
   for (const record_key& key : e->list->keys()) add_record(e->facts.id, *seen, key, late);
   if (!late) add_closed_records(*seen, true);
@@ -147,6 +148,22 @@ bool erasure_judge::confirm(const ulid& erasure, duration begun) {
   for (const ulid& id : e.first_list) book_.erase(id, erasure, world_.elapsed());
   if (e.searched_everything) check_found_all(erasure, begun);
   return true;
+}
+
+void erasure_judge::note_unconfirmed(const ulid& erasure, std::size_t node) {
+  const auto at = all_.find(erasure);
+  if (at == all_.end() || !at->second.disks.contains(node)) {
+    return wrong_("E20: " + text_of(node) + " reports that " + format(erasure) +
+                  " is in effect, but has not saved it");
+  }
+  ++unconfirmed_;
+  for (const ulid& id : at->second.first_list) {
+    book_.erase_unconfirmed(id, erasure, world_.elapsed());
+  }
+}
+
+void erasure_judge::note_confirmed_receipt(const ulid& erasure) {
+  for (const ulid& id : all_.at(erasure).first_list) book_.erase(id, erasure, world_.elapsed());
 }
 
 void erasure_judge::check_found_all(const ulid& name, duration begun) {

@@ -28,6 +28,7 @@ struct seen_erasure {
   std::set<ulid> first_list;
   std::set<ulid> list;          // The union of the lists on all nodes.
   std::set<std::size_t> disks;  // The nodes whose disks have ever held the erasure.
+  std::set<std::string> stores;  // The IDs of the stores among them.
   bool confirmed = false;       // True if success was reported to the admin.
   bool takes(const sent_line& line, const ulid& id) const;
 };
@@ -42,6 +43,11 @@ class erasure_judge {
   void expect(const question& wish) { wishes_.push_back(wish); }
   // Confirms an erasure whose command started at `begun`. Returns false if no disk has it.
   bool confirm(const ulid& erasure, duration begun);
+  // Notes that a command has reported that the erasure is in effect on `node`, but not confirmed.
+  void note_unconfirmed(const ulid& erasure, std::size_t node);
+  // Notes that a receipt shows the erasure as confirmed, which binds every complete result.
+  void note_confirmed_receipt(const ulid& erasure);
+  std::uint64_t unconfirmed() const { return unconfirmed_; }
 
   // Called before each rename on a node's disk, before each start, and every second, respectively.
   void on_rename(std::size_t node, const std::string& from, const std::string& to);
@@ -100,6 +106,7 @@ class erasure_judge {
   std::vector<question> wishes_;
   std::map<ulid, seen_erasure> all_;
   std::set<ulid> in_force_;
+  std::uint64_t unconfirmed_ = 0;
   std::map<std::size_t, std::map<ulid, knowledge>> known_;  // Keyed by node.
 };
 

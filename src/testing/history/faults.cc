@@ -53,7 +53,8 @@ std::string_view name(fault f) {
                                                "erase",
                                                "restore",
                                                "site-cut",
-                                               "site-wipe"};
+                                               "site-wipe",
+                                               "brief-split"};
   static_assert(std::size(names) == std::size(all_faults));
   return names[static_cast<std::size_t>(f)];
 }

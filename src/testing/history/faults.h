@@ -65,6 +65,8 @@ enum class fault {
   // Only where stores have sites:
   site_cut,   // a site and all others do not hear each other
   site_wipe,  // all its machines come back with empty disks
+  // Only in histories with demanding clients:
+  brief_split,  // A node is cut off until just after it is declared down.
 };
 inline bool is_of_keeping(fault f) {
   return f >= fault::leap && f <= fault::bucket_lags;
@@ -117,7 +119,8 @@ inline constexpr fault all_faults[] = {fault::loss,
                                        fault::erase,
                                        fault::restore,
                                        fault::site_cut,
-                                       fault::site_wipe};
+                                       fault::site_wipe,
+                                       fault::brief_split};
 
 std::string_view name(fault f);
 std::optional<fault> parse_fault(std::string_view name);

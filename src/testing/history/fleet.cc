@@ -13,6 +13,7 @@ namespace {
 
 constexpr duration stop_patience = std::chrono::minutes(3);
 constexpr std::uint64_t reply_bytes_max = 16 * 1024 * 1024;
+constexpr std::size_t slow_reader_window = 256;
 
 }  // namespace
 
@@ -21,9 +22,15 @@ fleet::fleet(sim::world& world, const plan& p)
       plan_(p),
       client_(&world.add_host("client")),
       asker_(p.erases ? &world.add_host("admin") : client_),
+      alone_(p.grows),
       living_(world.loop()) {
   if (p.closed) admission_.emplace(p.seed, p.tls);
   for (const cluster::role r : p.roles) add(r);
+  for (std::size_t i = 1; alone_ && i < size(); ++i) give_up(i);
+  if (p.demanding) {
+    slow_reader_ = &world.add_host("reader");
+    world.net().set_window(slow_reader_->name(), slow_reader_window);
+  }
   if (!p.bucket) return;
   bucket_.emplace(world);
   bucket_->host().step_wall_clock(p.wall_begins);
@@ -100,7 +107,7 @@ node::config fleet::config_of(std::size_t i) {
     columns_asked_for_ |= c.st.columns.value_or(false);
   }
   const std::size_t peers = plan_.one_peer ? 1 : plan_.roles.size();
-  for (std::size_t peer = 0; peer < peers; ++peer) {
+  for (std::size_t peer = 0; peer < peers && !alone_; ++peer) {
     c.gossip.peers.push_back({"n" + std::to_string(peer), 7659, env::lookup_kind::system});
   }
   if (admission_) admission_->equip(*m.host, c);
@@ -110,6 +117,15 @@ node::config fleet::config_of(std::size_t i) {
 bool fleet::serves(std::size_t i) const {
   const machine& m = machines_[i];
   return m.now && m.now->process->ready() && !m.now->code && m.host->alive();
+}
+
+std::optional<std::size_t> fleet::some_store(prng& random) const {
+  std::vector<std::size_t> all;
+  for (std::size_t i = 0; i < size(); ++i) {
+    if (cluster::has_store(role(i)) && serves(i)) all.push_back(i);
+  }
+  if (all.empty()) return std::nullopt;
+  return all[random.below(all.size())];
 }
 
 env::awaitable<void> fleet::live(std::shared_ptr<life> l) {
@@ -193,6 +209,11 @@ bool fleet::stop_all() {
          std::all_of(lives.begin(), lives.end(), [](const auto& l) { return *l->code == 0; });
 }
 
+void fleet::grow() {
+  alone_ = false;
+  for (machine& m : machines_) m.gone = false;
+}
+
 void fleet::burn() {
   for (std::size_t i = 0; i < machines_.size(); ++i) {
     crash(i);
@@ -232,13 +253,16 @@ std::string fleet::url(std::size_t i, const std::string& target) const {
   return http::url_of(host(i).ip() + ":7650", target);
 }
 
-static env::awaitable<result<reply>> exchange(env::environment env, http::client_request what) {
+static env::awaitable<result<reply>> exchange(env::environment env, http::client_request what,
+                                              duration pause = {}) {
   http::client client(env);
   CO_TRY_LET(auto answer, co_await client.send(std::move(what)));
+  if (pause > duration()) co_await env.loop.sleep(pause);
   reply r;
   CO_TRY_LET(r.body, co_await answer.read_all(reply_bytes_max));
   r.status = answer.status();
   r.trailers = answer.trailers();
+  r.headers = answer.headers();
   co_return r;
 }
 
@@ -252,6 +276,15 @@ env::awaitable<reply> fleet::ask(http::method how, std::string url, duration lim
 env::awaitable<reply> fleet::ask(http::client_request what, duration limit) {
   auto asking = exchange(asker(), std::move(what));
   auto got = co_await env::with_timeout(world_.loop(), limit, "asking", std::move(asking));
+  if (!got) co_return reply{};
+  co_return std::move(*got);
+}
+
+env::awaitable<reply> fleet::ask_slowly(std::string url, duration pause, duration limit) {
+  http::client_request request;
+  request.url = std::move(url);
+  auto asking = exchange(person(*slow_reader_), std::move(request), pause);
+  auto got = co_await env::with_timeout(world_.loop(), pause + limit, "asking", std::move(asking));
   if (!got) co_return reply{};
   co_return std::move(*got);
 }

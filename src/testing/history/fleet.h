@@ -52,6 +52,7 @@ struct reply {
   unsigned status = 0;  // 0: none came, or not to its end
   std::string body;
   http::header_list trailers;
+  http::header_list headers;
 };
 
 class fleet {
@@ -77,6 +78,8 @@ class fleet {
   bool templates_asked_for() const { return templates_asked_for_; }
   // Its process runs and is ready.
   bool serves(std::size_t i) const;
+  // Returns a random store that serves, if there is one.
+  std::optional<std::size_t> some_store(prng& random) const;
   bool gone(std::size_t i) const { return machines_[i].gone; }
   // It was once asked to stop: who has not heard of it since takes it for one that owes nothing.
   bool has_left(std::size_t i) const { return machines_[i].has_left; }
@@ -103,6 +106,9 @@ class fleet {
   // Stops all processes in order. False where one of them does not end, or fails.
   bool stop_all();
 
+  // Ends the first node's time alone (plan::grows). Every node has peers from its next start on.
+  void grow();
+
   // All disks are lost. Machines that were gone are there again for the next start.
   void burn();
 
@@ -121,6 +127,9 @@ class fleet {
   // Asks from the client's machine, for at most `limit`.
   env::awaitable<reply> ask(http::method how, std::string url, duration limit);
   env::awaitable<reply> ask(http::client_request what, duration limit);
+  // Sends a GET request, and pauses after the response's headers. The client's buffers are so small
+  // that the node has to wait for it. REQUIRES: plan::demanding.
+  env::awaitable<reply> ask_slowly(std::string url, duration pause, duration limit);
   // Of who asks and sends: of a machine beside the cluster, and with a token where it is closed.
   env::environment person();
   // Of who asks. Where lines are erased, no fault cuts that machine off.
@@ -155,6 +164,8 @@ class fleet {
   const plan& plan_;
   sim::host* client_;
   sim::host* asker_;
+  sim::host* slow_reader_ = nullptr;
+  bool alone_;  // True while the first node has no peers, and the other machines count as gone.
   std::vector<machine> machines_;
   std::optional<admission> admission_;  // where the cluster is closed
   std::optional<sim::s3_server> bucket_;

@@ -1,6 +1,7 @@
 #include "testing/history/history.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "testing/history/agent_claims.h"
 #include "testing/history/backups.h"
@@ -11,9 +12,11 @@
 #include "testing/history/keeping_trouble.h"
 #include "testing/history/late_lines.h"
 #include "testing/history/load.h"
+#include "testing/history/long_streams.h"
 #include "testing/history/managers.h"
 #include "testing/history/questions.h"
 #include "testing/history/quiet.h"
+#include "testing/history/readers.h"
 #include "testing/history/refusals.h"
 #include "testing/history/status_judge.h"
 #include "testing/history/transfers.h"
@@ -45,6 +48,8 @@ constexpr int keeping_rounds = 15;
 constexpr duration rules_patience = 3min;
 constexpr duration losses_patience = 2min;
 constexpr int still_rounds = 4;
+constexpr int archive_rounds = 8;
+constexpr duration readers_patience = 6min;
 
 class history {
  public:
@@ -65,6 +70,8 @@ class history {
         load_(world_, nodes_, disks_, p, book_),
         late_(world_, nodes_, disks_, p, book_, out_.erasing),
         questions_(world_, nodes_, disks_, p, book_, times_, tell()),
+        readers_(world_, nodes_, questions_, p, book_, out_.demanding),
+        streams_(world_, nodes_, questions_, p, book_, out_.demanding, tell()),
         trouble_(world_, nodes_, agents_, disks_, p),
         remains_(nodes_, p, book_, erasures_),
         backups_(world_, nodes_, disks_, remains_, p, book_, out_.erasing),
@@ -75,8 +82,13 @@ class history {
         drops_(world_, nodes_, p, book_),
         senders_(world_.loop()),
         people_(world_.loop()),
-        curious_(world_.loop()) {
+        curious_(world_.loop()),
+        reading_(world_.loop()) {
     world_.print_logs(print_logs);
+    trouble_.on_declared_down = [this] {
+      ++out_.demanding.brief_splits;
+      reading_.spawn(readers_.query_in_burst());
+    };
     nodes_.on_start = [this](std::size_t i) {
       disks_.watch(i);
       erasures_.note_start(i);
@@ -84,10 +96,12 @@ class history {
     };
   }
   ~history() {
-    for (env::task_group* group : {&senders_, &people_, &curious_}) group->stop();
-    world_.run_until([this] { return senders_.size() + people_.size() + curious_.size() == 0; },
-                     2min);
+    for (env::task_group* group : {&senders_, &people_, &curious_, &reading_}) group->stop();
     trouble_.end();
+    const auto ended = [this] {
+      return senders_.size() + people_.size() + curious_.size() + reading_.size() == 0;
+    };
+    world_.run_until(ended, 2min);
     (void)agents_.stop_all();
     nodes_.shut_down();
   }
@@ -133,7 +147,12 @@ class history {
   }
 
   void begin();
+  void start_clients();
+  void fill_archive();
+  void grow_lone_node();
+  void check_cluster_id(const std::string& expected);
   void go_wrong();
+  void wait_for_readers();
   void let_the_hour_end();
   bool comes_to_rest();
   void hear_of_losses();
@@ -169,6 +188,8 @@ class history {
   load load_;
   late_lines late_;
   questions questions_;
+  readers readers_;
+  long_streams streams_;
   trouble trouble_;
   erased_remains remains_;
   backups backups_;
@@ -180,6 +201,7 @@ class history {
   env::task_group senders_;
   env::task_group people_;
   env::task_group curious_;  // those who only ask, where they have to stop early
+  env::task_group reading_;  // The tasks of `readers_` and `streams_`.
 };
 
 // Nobody sends before all know each other: a store that has never known another one consumes alone,
@@ -187,19 +209,71 @@ class history {
 void history::begin() {
   nodes_.start_all();
   people_.spawn(tend_for_ever());
+  if (plan_.grows) fill_archive();
+  const std::string lone_id = objects_.cluster_of(0);
+  if (plan_.grows) grow_lone_node();
   people_.spawn(quiet_.look_for_ever(look_every));
   if (!run_until([this] { return quiet_.acquainted(); }, begin_patience)) {
     wrong("the nodes did not get to know each other");
   }
+  if (plan_.grows) check_cluster_id(lone_id);
 }
 
-void history::go_wrong() {
+void history::start_clients() {
   for (unsigned i = 0; i < plan_.senders; ++i) senders_.spawn(load_.send_for_ever(i));
   if (plan_.late) senders_.spawn(late_.send_for_ever());
   if (plan_.services) senders_.spawn(late_.send_services());
   env::task_group& asking = plan_.closed || plan_.fire ? curious_ : people_;
   asking.spawn(questions_.ask_for_ever());
   asking.spawn(questions_.stream_for_ever());
+  reading_.spawn(readers_.run());
+}
+
+// Lets the first node run alone until some of its lines are only in the bucket.
+void history::fill_archive() {
+  start_clients();
+  run_until([] { return false; }, 15s);
+  const auto has_archive = [this] { return out_.keeping.moved > 0; };
+  for (int round = 0; round < archive_rounds && well() && !has_archive(); ++round) {
+    nodes_.leap(round == 0 ? 26h : 70min);
+    run_until(has_archive, plan_.settings.st.bucket.timing.hold);
+  }
+  if (objects_.cluster_of(0).empty()) wrong("the lone node has not saved a cluster ID");
+  out_.demanding.grown_nodes += has_archive() ? 1 : 0;
+}
+
+// Restarts the lone node with peers, as the manual describes. The nodes start in any order, while
+// the clients keep sending and querying.
+void history::grow_lone_node() {
+  prng random(plan_.seed ^ 0x67726f77);
+  nodes_.stop(0);
+  if (!run_until([this] { return !nodes_.stopping(0); }, begin_patience)) {
+    return wrong("the lone node did not stop");
+  }
+  nodes_.grow();
+  std::vector<std::size_t> order(nodes_.size());
+  std::iota(order.begin(), order.end(), 0);
+  random.shuffle(order);
+  for (const std::size_t i : order) {
+    nodes_.start(i);
+    run_until([] { return false; }, std::chrono::milliseconds(random.below(6000)));
+  }
+}
+
+// Checks rule B11. From here on, the ordinary checks of results show that the bucket is searched.
+void history::check_cluster_id(const std::string& expected) {
+  for (std::size_t i = 0; i < nodes_.size(); ++i) {
+    if (!cluster::has_store(nodes_.role(i))) continue;
+    if (run_until([&] { return objects_.cluster_of(i) == expected; }, begin_patience)) continue;
+    wrong("B11: the lone node had the cluster ID " + expected + ", but " + text_of(i) + " has \"" +
+          objects_.cluster_of(i) + "\" after the cluster has grown");
+  }
+}
+
+void history::go_wrong() {
+  if (!plan_.grows) start_clients();
+  if (plan_.demanding && !plan_.keeps) reading_.spawn(streams_.run());
+  env::task_group& asking = plan_.closed || plan_.fire ? curious_ : people_;
   asking.spawn(claims_.ask_for_ever());
   people_.spawn(trouble_.run());
   people_.spawn(status_.look_for_ever(look_every));
@@ -227,7 +301,16 @@ void history::go_wrong() {
   load_.stop();
   late_.stop();
   backups_.stop();
+  readers_.stop();
+  streams_.stop();
   agents_.stop_writing();
+}
+
+// Paused readers and open streams outlast the faults, because that is when a gap can be forgotten.
+void history::wait_for_readers() {
+  if (!run_until([this] { return reading_.size() == 0; }, readers_patience)) {
+    wrong("a reader has not finished");
+  }
 }
 
 // Partitions come to rest when their hour is over: instead of waiting for it, all wall clocks go on
@@ -298,6 +381,7 @@ void history::calm_down() {
   if (plan_.drops && !run_until([this] { return drops_.done(); }, rules_patience)) {
     wrong("K36: the rules that drop lines cannot be removed");
   }
+  wait_for_readers();
   let_the_hour_end();
   hear_of_losses();
   disks_.take_damaged_away();
@@ -473,6 +557,8 @@ outcome history::summary() {
   out_.lines_reported_lost = agents_.reported_lost();
   out_.keeping.histories = plan_.keeps ? 1 : 0;
   out_.erasing.histories = plan_.erases ? 1 : 0;
+  out_.demanding.histories = plan_.demanding ? 1 : 0;
+  out_.demanding.unconfirmed_erasures = erasures_.unconfirmed();
   out_.keeping.searched = a.from_bucket;
   out_.faults = trouble_.happened();
   return out_;

@@ -54,6 +54,18 @@ struct template_figures {
   std::uint64_t uploaded = 0;  // Template blocks in the bucket.
 };
 
+// Counts the checks for which histories with demanding clients exist.
+struct demanding_figures {
+  std::uint64_t histories = 0;
+  std::uint64_t context_results = 0;
+  std::uint64_t paused_results = 0;
+  std::uint64_t label_lists = 0;
+  std::uint64_t stream_checks = 0;
+  std::uint64_t brief_splits = 0;  // These healed just after a node was declared down.
+  std::uint64_t grown_nodes = 0;   // These had lines that were only in the bucket.
+  std::uint64_t unconfirmed_erasures = 0;
+};
+
 struct outcome {
   std::string failure;  // the first violation; empty: none
   duration failed_at{};
@@ -90,6 +102,7 @@ struct outcome {
   keeping_figures keeping;
   erasing_figures erasing;
   template_figures templates;
+  demanding_figures demanding;
   std::map<fault, std::uint64_t> faults;
 };
 

@@ -90,6 +90,10 @@ env::awaitable<result<>> late_lines::send_block(std::size_t ingester, late_block
 // Picks an age for late lines. Some have already expired, and many belong to a partition that was
 // already uploaded or deleted from disk.
 std::uint64_t late_lines::draw_age_ms(prng& random) {
+  // These lines are just old enough that clock skew cannot make them seem recent.
+  if (plan_.demanding && random.chance(1, plan_.keeps ? 8 : 2)) {
+    return 6 * minute_ms + random.below(10 * minute_ms);
+  }
   if (!plan_.keeps) return (1 + random.below(late_days_max)) * day_ms;
   const auto now_ms = static_cast<std::uint64_t>(unix_ms(nodes_.now()));
   if (!favourite_windows_.empty() && random.chance(3, 5)) {
@@ -120,7 +124,11 @@ late_lines::late_block late_lines::draw_block(prng& random) {
   }
   b.stream = random.next() & ulid::stream_max;
   b.age_ms = draw_age_ms(random);
-  for (const std::uint64_t n : b.lines) book_.label(n, plan_.erases ? host(b.stream) : "");
+  // A label value that occurs only once is missing from every replica that lacks this block.
+  if (plan_.demanding) b.service = "job" + std::to_string(b.lines.front());
+  for (const std::uint64_t n : b.lines) {
+    book_.label(n, plan_.erases ? host(b.stream) : "", b.service);
+  }
   return b;
 }
 
@@ -129,7 +137,8 @@ env::awaitable<void> late_lines::send_for_ever() {
   while (!stopping_) {
     // Most late lines are sent early, so that there is time to move their partitions to the bucket.
     const bool early = plan_.keeps && world_.elapsed() < 15s;
-    const std::uint64_t pause_ms = 200 + random.below(early ? 1000 : plan_.keeps ? 15'000 : 6000);
+    const std::uint64_t usual_ms = plan_.keeps ? 15'000 : plan_.demanding ? 2000 : 6000;
+    const std::uint64_t pause_ms = 200 + random.below(early ? 1000 : usual_ms);
     co_await world_.loop().sleep(std::chrono::milliseconds(pause_ms));
     const bool stopped = co_await env::is_cancelled();
     if (stopped || stopping_) break;

@@ -14,6 +14,7 @@
 namespace oklog::history {
 
 inline constexpr std::uint64_t late_days_max = 3;
+inline constexpr std::uint64_t minute_ms = 60'000;
 inline constexpr std::uint64_t day_ms = std::uint64_t{24} * 3'600'000;
 
 class late_lines {

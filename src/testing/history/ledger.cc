@@ -188,6 +188,14 @@ const sent_line* ledger::line_of(const ulid& id) const {
   return at == numbers_.end() ? nullptr : &lines_[at->second];
 }
 
+std::vector<ulid> ledger::records_between(const ulid& low, const ulid& high) const {
+  std::vector<ulid> ids;
+  for (auto at = numbers_.upper_bound(low); at != numbers_.end() && at->first < high; ++at) {
+    ids.push_back(at->first);
+  }
+  return ids;
+}
+
 result<std::uint64_t> ledger::identify(std::string_view text) const {
   const std::size_t digits = std::min(text.find_first_of("0123456789"), text.size());
   const auto number = parse_number<std::uint64_t>(text.substr(digits, line_digits)).value_or(0);

@@ -51,6 +51,8 @@ struct sent_line {
     bool listed = false;  // by an erasure on some disk: it may be missing
     // Erasures because of which answers must not have it, and since when.
     std::map<ulid, duration> erased = {};
+    // The same for erasures that were not confirmed. They bind only the nodes that have them.
+    std::map<ulid, duration> unconfirmed = {};
   };
   std::vector<record> records;
 };
@@ -105,6 +107,9 @@ class ledger {
   void ask(open_question q) { questions_.push_back(std::move(q)); }
   void list(const ulid& id) { record_of(id).listed = true; }
   void erase(const ulid& id, const ulid& erasure, duration now);
+  void erase_unconfirmed(const ulid& id, const ulid& erasure, duration now) {
+    record_of(id).unconfirmed.try_emplace(erasure, now);
+  }
   // Whether an erasure may have taken the record; the same of any record of the line.
   bool may_be_erased(const sent_line& line, const ulid& id) const;
   bool may_be_erased(const sent_line& line) const;
@@ -129,6 +134,8 @@ class ledger {
   result<std::uint64_t> identify(std::string_view text) const;
   // Null if nobody has seen that record.
   const sent_line* line_of(const ulid& id) const;
+  // Returns the IDs of the known records that lie strictly between the two, in ascending order.
+  std::vector<ulid> records_between(const ulid& low, const ulid& high) const;
   // Whether what was promised by `when` says that some record of the line is to be found.
   bool owed(std::uint64_t number, duration when) const;
   // Whether answers owe it: of what nobody has heard they can say nothing.

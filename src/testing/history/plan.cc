@@ -75,13 +75,14 @@ prng prng_for(std::uint64_t seed, std::uint64_t what) {
 }
 
 void draw_cluster(prng& random, plan& p, const plan_options& o) {
-  const bool small = p.keeps || p.erases || p.sites > 0;
+  const bool small = p.keeps || p.erases || p.sites > 0 || p.demanding;
   const std::uint64_t drawn =
       small ? one_of(random, {3, 3, 3, 3, 4, 5}) : one_of(random, {3, 3, 3, 4, 5, 5, 6, 7, 9});
   const std::uint64_t fewest = p.sites > 0 ? p.sites + 2 + random.below(2) : 0;
   const std::uint64_t nodes = o.nodes != 0 ? o.nodes : std::max(drawn, fewest);
   const auto factor = static_cast<unsigned>(one_of(random, {1, 2, 2, 2, 2, 2, 3, 3}));
-  p.factor = o.factor != 0 ? o.factor : std::max(factor, p.sites > 0 ? 2U : 1U);
+  const bool needs_replicas = p.sites > 0 || (p.demanding && p.erases);
+  p.factor = o.factor != 0 ? o.factor : std::max(factor, needs_replicas ? 2U : 1U);
   const bool mixed = nodes > 3 && random.chance(1, 3);
   for (std::uint64_t i = 0; i < nodes; ++i) {
     // Enough stores, and never without an ingester.
@@ -163,10 +164,10 @@ constexpr std::uint64_t first_closed = 3'000'000;
 
 void draw_access(plan& p) {
   prng random = prng_for(p.seed, 9);
-  p.closed = p.seed >= first_closed && random.chance(1, p.keeps || p.erases ? 8 : 2);
+  const bool is_slow = p.keeps || p.erases || p.demanding;
+  p.closed = p.seed >= first_closed && random.chance(1, is_slow ? 8 : 2);
   // Standing queries ask so often that TLS takes most of a history's time.
-  p.tls =
-      p.closed && p.sites == 0 && !p.keeps && !p.erases && random.chance(1, p.standing > 0 ? 8 : 2);
+  p.tls = p.closed && p.sites == 0 && !is_slow && random.chance(1, p.standing > 0 ? 8 : 2);
 }
 
 // From this seed up to `first_closed`, agents lose lines because their spools are damaged.
@@ -249,7 +250,7 @@ void draw_dropping(plan& p) {
 void draw_columns(plan& p) {
   p.templates = p.seed >= first_templates && p.seed < first_dropping;
   if (!p.services) p.settings.reads &= ~cluster::services_format;
-  if (p.keeps || (p.erases && !p.services && p.seed % 4 != 0)) return;
+  if (p.keeps || p.demanding || (p.erases && !p.services && p.seed % 4 != 0)) return;
   p.columns = p.seed >= first_columns;
   if (!p.columns) {
     p.settings.reads = cluster::labels_format;  // earlier seeds keep their histories
@@ -264,7 +265,7 @@ void draw_columns(plan& p) {
 void draw_keeping(plan& p) {
   if (!p.keeps) return;
   prng random = prng_for(p.seed, 12);
-  p.bucket = random.chance(5, 6);
+  p.bucket = random.chance(5, 6) || p.grows;
   p.bucket_returns_last = random.chance(1, 4) && p.bucket && p.faults.contains(fault::bucket_away);
   p.fire = random.chance(1, 5) && p.bucket;
   p.columns = random.chance(1, 8) || p.services;
@@ -285,7 +286,7 @@ void draw_keeping(plan& p) {
     const fault_event e{fault::rules, 0s, 0s, topic, 0, random.next()};
     if (ruled && p.faults.contains(fault::rules)) p.events.push_back(e);
   }
-  if (random.chance(1, 5)) draw_older(random, p);
+  if (random.chance(1, 5) && !p.grows) draw_older(random, p);
 }
 
 void add_event(plan& p, const fault_event& e) {
@@ -354,7 +355,7 @@ void draw_erasing(plan& p) {
 constexpr std::uint64_t first_sites = 9'750'000;
 
 void draw_sites(plan& p) {
-  if (p.seed < first_sites) return;
+  if (p.seed < first_sites || p.demanding) return;
   p.sites = p.seed % 3 == 0 ? 2 : 3;
   p.services = p.erases = p.keeps = false;
   p.records_per_second = 8;
@@ -373,6 +374,68 @@ void add_site_faults(plan& p) {
     add_event(p, {what, between(random, 10s, p.trouble + 10s) * 3 / 4, between(random, 5s, 50s),
                   random.next(), 0, random.next()});
   }
+}
+
+// From this seed on, clients are demanding. The seeds take turns in having erasures, a lone node
+// that grows, and (twice) many services.
+constexpr std::uint64_t first_demanding = 10'000'000;
+
+void draw_demanding(plan& p) {
+  if (p.seed < first_demanding) return;
+  p.demanding = true;
+  p.erases = p.seed % 4 == 0;
+  p.keeps = p.grows = p.seed % 4 == 1;
+  p.services = p.seed % 4 >= 2;
+  p.sites = p.seed % 16 == 8 ? 2 : 0;
+  p.records_per_second = 8;
+  p.faults.erase(fault::retention);
+  // Amid all other faults, few results are complete, so half of the histories omit most of them.
+  constexpr fault kept[] = {fault::stop,  fault::pause, fault::partition,
+                            fault::reset, fault::erase, fault::brief_split};
+  if (p.seed / 4 % 2 == 0) {
+    std::erase_if(p.faults, [&kept](fault f) { return std::ranges::count(kept, f) == 0; });
+  }
+}
+
+// An admin erases lines on a store that is cut off. Because that node has no ingester, the other
+// nodes can still return complete results.
+void add_isolated_erasure(prng& random, plan& p) {
+  const std::uint64_t node = p.roles.size() - 1;
+  if (node > 0) p.roles[node] = cluster::role::store;
+  const duration at = std::max<duration>(p.trouble - 40s, 1s);
+  add_event(p, {fault::partition, at, 38s, 0, 0, 1ULL << 60 | 1ULL << node});
+  add_event(p, {fault::erase, at + 12s, 0s, node, random.next(), random.next()});
+}
+
+// Adds the faults during which incomplete results are most likely to be reported as complete.
+void add_demanding_faults(plan& p) {
+  if (!p.demanding) return;
+  prng random = prng_for(p.seed, 21);
+  const std::uint64_t nodes = p.roles.size();
+  const duration latest = p.erases ? p.trouble / 4 : p.trouble * 3 / 4;  // An erasure comes last.
+  const auto some_time = [&] { return between(random, p.trouble / 8, latest); };
+  p.late = true;
+  p.settings.st.context_blocks_max = one_of(random, {1, 1, 2, 4, context_blocks_max});
+  if (random.chance(1, 2)) p.settings.stream_memory_max = one_of(random, {32, 128, 512});
+  if (p.grows) p.settings.gossip.alone_after = between(random, 1s, 10s);
+  // So many stores stop together that some lines have no replica left.
+  duration at = some_time();
+  std::uint64_t first = random.below(nodes);
+  for (std::uint64_t i = 0; i < std::min<std::uint64_t>(p.factor, nodes - 1); ++i) {
+    add_event(p, {fault::stop, at, between(random, 12s, 18s), (first + i) % nodes});
+  }
+  // A rolling restart leaves each replica with lines that the others lack.
+  at = some_time();
+  first = random.below(nodes);
+  for (std::uint64_t i = 0; i < nodes; ++i, at += 7s) {
+    add_event(p, {fault::stop, at, 6s, (first + i) % nodes});
+  }
+  add_event(p, {fault::pause, some_time(), between(random, 10s, 25s), random.next()});
+  for (int i = 0; i < 2; ++i) {
+    const duration start = some_time();
+    add_event(p, {fault::brief_split, start, 30s, random.next(), random.next(), random.next()});
+  }
+  if (p.erases) add_isolated_erasure(random, p);
 }
 
 void draw_events(plan& p) {
@@ -409,6 +472,14 @@ void add_disabled_shortcuts(std::string& out, const plan& p) {
   }
 }
 
+void add_demanding_clients(std::string& out, const plan& p) {
+  if (!p.demanding) return;
+  add_line(out, "clients", "pause, and keep streams open");
+  add_line(out, "blocks searched for context", std::to_string(p.settings.st.context_blocks_max));
+  add_line(out, "lines that a stream remembers", std::to_string(p.settings.stream_memory_max));
+  if (p.grows) add_line(out, "at first", "n0 runs alone");
+}
+
 }  // namespace
 
 bool plan::has(fault f) const {
@@ -439,11 +510,12 @@ plan draw_plan(const plan_options& o) {
   draw_dropping(p);
   p.loses_last_copy = p.seed >= first_losing && p.seed < first_erasing;
   draw_standing(p);
+  draw_demanding(p);
   draw_sites(p);
   prng random = prng_for(o.seed, 0);
   draw_cluster(random, p, o);
   p.trouble = between(random, 60s, 120s) + (p.keeps ? 30s : 0s);
-  if (p.erases && !p.keeps) p.trouble = p.trouble * 3 / 4;
+  if (p.erases && !p.keeps) p.trouble = p.demanding ? p.trouble + 20s : p.trouble * 3 / 4;
   if (o.trouble > 0s) p.trouble = o.trouble;
   p.senders = static_cast<unsigned>(2 + random.below(4));
   p.topics = random.chance(1, 2) || p.keeps;
@@ -472,6 +544,7 @@ plan draw_plan(const plan_options& o) {
   draw_columns(p);
   draw_keeping(p);
   draw_erasing(p);
+  add_demanding_faults(p);
   draw_events(p);
   std::vector<fault_event> kept;
   for (std::size_t i = 0; i < p.events.size(); ++i) {
@@ -514,6 +587,7 @@ std::string describe(const plan& p) {
   if (p.erases) add_line(out, "erase delay", format_duration(p.settings.st.erase_delay));
   const unsigned slices = 1U << p.settings.st.first_slice_bits;
   if (slices > 1) add_line(out, "slices of an hour", std::to_string(slices));
+  add_demanding_clients(out, p);
   if (p.fire) add_line(out, "in the end", "all nodes burn");
   add_line(out, "lines of days ago", p.late ? "some" : "none");
   add_line(out, "standing queries", std::to_string(p.standing) + (p.calm ? ", calm" : ""));

@@ -52,6 +52,9 @@ struct plan {
   bool erases = false;
   bool loses_last_copy = false;  // after the trouble, the bucket loses lines that no disk has
   bool drops = false;            // an admin changes rules that drop lines
+  // If true, clients also pause while they read, and keep streams open throughout the faults.
+  bool demanding = false;
+  bool grows = false;  // If true, the first node runs alone with a bucket before the others join.
   // Load
   unsigned senders = 4;
   unsigned records_per_second = 20;

@@ -29,15 +29,13 @@ std::string numbered(std::uint64_t line) {
   return std::string(7 - std::min<std::size_t>(7, digits.size()), '0') + digits;
 }
 
-result<> check_answer(const question& q, const answer_claim& says, duration asked,
-                      const std::string& body, ledger& book) {
-  TRY_LET(const auto lines, read_lines(body));
-  TRY(check_sound(q, lines, book));
-  TRY(check_hidden(says, asked, lines, book));
-  return check_complete(q, says, asked, lines, book);
-}
-
 }  // namespace
+
+reply with_summary(reply r, const json& summary) {
+  r.trailers = {{"X-Oklog-Coverage", text_in(summary, "coverage")},
+                {"X-Oklog-Summary", summary.dump()}};
+  return r;
+}
 
 void answer_figures::add(const answer_figures& other) {
   asked += other.asked;
@@ -61,15 +59,6 @@ questions::questions(sim::world& world, fleet& nodes, disk_judge& disks, const p
       wrong_(std::move(wrong)),
       random_(p.seed ^ 0x71756572),
       begun_(nodes.now()) {}
-
-std::optional<std::size_t> questions::some_store() {
-  std::vector<std::size_t> all;
-  for (std::size_t i = 0; i < nodes_.size(); ++i) {
-    if (cluster::has_store(nodes_.role(i)) && nodes_.serves(i)) all.push_back(i);
-  }
-  if (all.empty()) return std::nullopt;
-  return all[random_.below(all.size())];
-}
 
 // From an hour to a week, up to 20 days ago; often for one line, which filters and weeks find.
 void questions::draw_old_range(question& q) {
@@ -200,9 +189,12 @@ duration questions::begin() {
 void questions::judge(std::size_t node, const std::string& target, const reply& r,
                       const result<>& verdict) {
   world_.trace(target + " " + std::to_string(r.body.size()));
-  if (verdict) return;
+  const std::string_view header = http::find(r.headers, "X-Oklog-Coverage").value_or("");
+  const result<> outcome =
+      verdict ? check_coverage_order(header, trailer(r, "X-Oklog-Coverage")) : verdict;
+  if (outcome) return;
   wrong_("R10: n" + std::to_string(node) + " was asked " + target + " and answered " +
-         trailer(r, "X-Oklog-Coverage") + ": " + verdict.error().what +
+         trailer(r, "X-Oklog-Coverage") + ": " + outcome.error().what +
          "; its summary: " + trailer(r, "X-Oklog-Summary"));
 }
 
@@ -250,10 +242,7 @@ env::awaitable<void> questions::ask_histogram(std::size_t node, question q) {
     ++figures_.none;
     co_return;
   }
-  reply as_query = r;
-  const auto& says_of_itself = body["answer"];
-  as_query.trailers = {{"X-Oklog-Coverage", says_of_itself.value("coverage", "")},
-                       {"X-Oklog-Summary", says_of_itself.dump()}};
+  const reply as_query = with_summary(r, body["answer"]);
   const answer_claim says = claim_of(node, asked, as_query);
   const auto total = body.value("total", std::uint64_t{0});
   judge(node, target, as_query, check_count(q, says, asked, total, book_));
@@ -267,8 +256,10 @@ env::awaitable<void> questions::ask_context(std::size_t node) {
   const std::string target =
       "/store/query?before=1&after=1&q=" + numbered(line) + "&" + parameters(question{});
   const reply r = co_await nodes_.ask(http::method::get, nodes_.url(node, target), answer_wait);
-  const answer_claim says = claim_of(node, asked, r);
+  answer_claim says = claim_of(node, asked, r);
   if (r.status != 200) co_return;
+  // With a small limit on blocks, even a complete result may lack the line's neighbours.
+  if (plan_.settings.st.context_blocks_max < context_blocks_max) says.coverage = claim::partial;
   const auto lines = read_lines(r.body);
   const result<> verdict =
       lines ? check_context(says, asked, line, *lines, book_) : result<>(lines.error());
@@ -276,7 +267,7 @@ env::awaitable<void> questions::ask_context(std::size_t node) {
 }
 
 env::awaitable<void> questions::ask_one() {
-  const auto node = some_store();
+  const auto node = nodes_.some_store(random_);
   if (!node) co_return;
   const std::uint64_t kind = random_.below(10);
   if (kind == 0) {
@@ -373,6 +364,8 @@ env::awaitable<std::vector<std::uint64_t>> questions::read_stream(std::size_t no
   if (!ended && ended.error().code == errc::corruption) {
     wrong_("the stream of n" + std::to_string(node) + ": " + ended.error().what);
   }
+  // Beyond its memory, a stream may repeat lines. long_streams checks that it reports this.
+  if (lines.size() > plan_.settings.stream_memory_max) co_return lines;
   std::vector<unsigned> times(book_.size(), 0);
   for (const std::uint64_t n : lines) {
     if (++times[n] <= book_[n].times_sent + book_[n].repeats) continue;
@@ -389,7 +382,7 @@ env::awaitable<void> questions::stream_for_ever() {
     co_await world_.loop().sleep(std::chrono::milliseconds(random_.below(20'000)));
     const bool stopped = co_await env::is_cancelled();
     if (stopped) break;
-    const auto node = some_store();
+    const auto node = nodes_.some_store(random_);
     if (!node) continue;
     const duration for_so_long = 1s + std::chrono::milliseconds(random_.below(20'000));
     const bool from_the_past = random_.chance(1, 3);

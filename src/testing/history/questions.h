@@ -25,6 +25,9 @@ struct answer_figures {
   void add(const answer_figures& other);
 };
 
+// Returns the response with a summary from its body in the trailers, where a query has it.
+reply with_summary(reply r, const json& summary);
+
 class questions {
  public:
   questions(sim::world& world, fleet& nodes, disk_judge& disks, const plan& p, ledger& book,
@@ -54,6 +57,12 @@ class questions {
 
   const answer_figures& figures() const { return figures_; }
 
+  // Other clients use these three functions to check their own results. The first one returns the
+  // time at which a query starts, and the second one counts the result.
+  duration begin();
+  answer_claim claim_of(std::size_t node, duration asked, const reply& r);
+  void judge(std::size_t node, const std::string& target, const reply& r, const result<>& verdict);
+
  private:
   env::awaitable<void> ask_one();
   env::awaitable<void> ask_lines(std::size_t node, question q);
@@ -66,10 +75,6 @@ class questions {
   void draw_old_range(question& q);
   void check_since(answer_claim& says, const json& summary);
   void note_bucket(const question& q, const reply& r);
-  std::optional<std::size_t> some_store();
-  answer_claim claim_of(std::size_t node, duration asked, const reply& r);
-  duration begin();
-  void judge(std::size_t node, const std::string& target, const reply& r, const result<>& verdict);
   env::awaitable<result<>> read_stream_into(std::size_t node, std::string target,
                                             std::vector<std::uint64_t>* out);
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "oklog/base/json.h"
+
 namespace oklog::history {
 namespace {
 
@@ -63,6 +65,8 @@ void trouble::begin(const fault_event& e) {
       return cut_site(i, e);
     case fault::site_wipe:
       return tasks_.spawn(wipe_site(i, e));
+    case fault::brief_split:
+      return tasks_.spawn(split_briefly(i, e));
     case fault::clog:
       return tasks_.spawn(clog_slowly(e));
     case fault::slow_disk:
@@ -197,6 +201,40 @@ void trouble::cut_off(const std::set<std::string>& inside, duration lasts) {
   later(lasts, [net, links] {
     for (const auto& [from, to] : links) net->unblock(from, to);
   });
+}
+
+env::awaitable<std::size_t> trouble::count_down_nodes(std::size_t observer) {
+  const reply r = co_await nodes_.ask(http::method::get, nodes_.url(observer, "/-/cluster"), 1s);
+  const json body = parse_json(r.body);
+  const auto is_down = [](const json& member) { return text_in(member, "state") == "dead"; };
+  co_return static_cast<std::size_t>(std::ranges::count_if(list_in(body, "members"), is_down));
+}
+
+// After such a split, the nodes still spread rumours of each other's failure, so they briefly skip
+// nodes that are reachable. The observer may be on either side.
+env::awaitable<void> trouble::split_briefly(std::size_t i, fault_event e) {
+  const std::size_t observer = e.other % nodes_.size();
+  const std::size_t down_before = co_await count_down_nodes(observer);
+  for (std::size_t k = 0; k < nodes_.size(); ++k) {
+    if (k == i) continue;
+    world_.net().block(text_of(i), text_of(k));
+    world_.net().block(text_of(k), text_of(i));
+  }
+  const duration deadline = world_.elapsed() + e.lasts;
+  for (bool declared = false; !declared && world_.elapsed() < deadline;) {
+    co_await world_.loop().sleep(200ms);
+    const std::size_t down = co_await count_down_nodes(observer);
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) co_return;
+    declared = down > down_before;
+    if (declared) on_declared_down();
+  }
+  co_await world_.loop().sleep(milliseconds(e.amount % 500));
+  for (std::size_t k = 0; k < nodes_.size(); ++k) {
+    if (k == i) continue;
+    world_.net().unblock(text_of(i), text_of(k));
+    world_.net().unblock(text_of(k), text_of(i));
+  }
 }
 
 // Links of some nodes stop one by one in random order, and are released one by one.

@@ -29,10 +29,15 @@ class trouble {
   // Whose stores were ever told to drain.
   const std::set<std::size_t>& drained() const { return drained_; }
 
+  // Called when a node has been declared down during a brief split, just before the split heals.
+  std::function<void()> on_declared_down;
+
  private:
   void begin(const fault_event& e);
   void make_cut(const fault_event& e);
   void cut_off(const std::set<std::string>& inside, duration lasts);
+  env::awaitable<void> split_briefly(std::size_t i, fault_event e);
+  env::awaitable<std::size_t> count_down_nodes(std::size_t observer);
   void die(std::size_t i, const fault_event& e);
   void fail_everywhere(const fault_event& e);
   void lose_disk(std::size_t i, const fault_event& e);

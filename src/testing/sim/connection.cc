@@ -11,6 +11,8 @@ connection::connection(net_state& net, connection_end client, connection_end ser
       net_(net),
       window_(net.window) {
   net_.connections[id] = this;
+  const auto own = net.host_windows.find(ends[0].host);
+  if (own != net.host_windows.end()) window_ = own->second;
 }
 
 connection::~connection() {

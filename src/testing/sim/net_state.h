@@ -180,6 +180,7 @@ struct net_state {
   duration latency_max = std::chrono::milliseconds(2);
   datagram_faults datagrams;
   std::size_t window = 128 << 10;
+  std::map<std::size_t, std::size_t> host_windows;  // Keyed by the host that opens the connection.
   std::size_t segment_max = 16 << 10;
   std::uint64_t last_connection = 0;
   // Before the hosts, whose listeners hold connections that erase themselves

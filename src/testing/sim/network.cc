@@ -22,6 +22,9 @@ void network::set_latency(const std::string& from, const std::string& to, durati
 void network::set_window(std::size_t bytes) {
   state_->window = bytes;
 }
+void network::set_window(const std::string& host, std::size_t bytes) {
+  state_->host_windows[state_->index_of(host)] = bytes;
+}
 void network::set_segment_max(std::size_t bytes) {
   state_->segment_max = bytes;
 }

@@ -46,6 +46,8 @@ class network {
   // The bytes that a connection holds each way before a writer waits. For new
   // connections.
   void set_window(std::size_t bytes);
+  // Overrides the window for the connections that this host opens from now on.
+  void set_window(const std::string& host, std::size_t bytes);
   // No segment is larger, so that readers meet every cut. For what is sent from
   // now on.
   void set_segment_max(std::size_t bytes);

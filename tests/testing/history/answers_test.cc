@@ -213,3 +213,59 @@ TEST_CASE("answers: only lines that an erasure lists or asks for may be missing 
   c.book.ask({any_line, ulid_min, at(1002)});
   CHECK(c.judge(""));
 }
+
+TEST_CASE("answers: a result with context has each match once, and marks every gap", "[history]") {
+  case_book c;
+  c.book.kept(2, promise::on_disk, 2s);
+  REQUIRE(c.judge(c.line(0, 1001) + c.line(1, 1002) + c.line(2, 1003)));
+  const auto context = [&c](std::uint64_t number, std::uint64_t ms) {
+    return c.line(number, ms).replace(ulid::text_size, 1, "-");
+  };
+  const auto check = [&c](const std::string& body, claim coverage = claim::complete) {
+    question q;
+    q.needle = "0000000";
+    return check_with_context(q, context_scope::stream, {coverage, 0}, 3s, *read_lines(body),
+                              c.book);
+  };
+  const std::string match = c.line(0, 1001);
+  CHECK(check(match + context(1, 1002)));
+  CHECK_FALSE(check(context(0, 1001) + context(1, 1002)));
+  CHECK_FALSE(check(match + "--\n" + match, claim::partial));
+  CHECK_FALSE(check(match + context(2, 1003)));
+  CHECK(check(match + "--\n" + context(2, 1003)));
+  CHECK(check(match + context(2, 1003), claim::partial));
+}
+
+TEST_CASE("answers: a complete list of label values has all but the erased ones", "[history]") {
+  case_book c;
+  c.book.label(0, "web1");
+  c.book.label(1, "web2");
+  CHECK(check_values("host", {claim::complete, 0}, 3s, {"web1", "web2"}, c.book));
+  CHECK_FALSE(check_values("host", {claim::complete, 0}, 3s, {"web1"}, c.book));
+  CHECK(check_values("host", {claim::partial, 0}, 3s, {"web1"}, c.book));
+  CHECK_FALSE(check_values("topic", {claim::complete, 0}, 3s, {}, c.book));
+  REQUIRE(c.book.seen(1, at(1002)));
+  c.book.erase(at(1002), at(5000), 5s);
+  CHECK(check_values("host", {claim::complete, 0}, 6s, {"web1"}, c.book));
+  CHECK_FALSE(check_values("host", {claim::complete, 0}, 6s, {"web1", "web2"}, c.book));
+}
+
+TEST_CASE("answers: a summary may report worse coverage than the header, but not better",
+          "[history]") {
+  CHECK(check_coverage_order("full", "partial"));
+  CHECK(check_coverage_order("degraded", "degraded"));
+  CHECK(check_coverage_order("partial", ""));
+  CHECK_FALSE(check_coverage_order("degraded", "full"));
+  CHECK_FALSE(check_coverage_order("partial", "degraded"));
+}
+
+TEST_CASE("answers: an unconfirmed erasure binds only the nodes that have it", "[history]") {
+  case_book c;
+  const std::string body = c.line(0, 1001) + c.line(1, 1002);
+  REQUIRE(c.judge(body));
+  c.book.erase_unconfirmed(at(1001), at(5000), 5s);
+  answer_claim says{claim::complete, 0};
+  CHECK(check_hidden(says, 6s, *read_lines(body), c.book));
+  says.knew = {at(5000)};
+  CHECK_FALSE(check_hidden(says, 6s, *read_lines(body), c.book));
+}

@@ -69,6 +69,24 @@ TEST_CASE("history: only seeds from 8,000,000 on erase lines and restore backups
   }
 }
 
+TEST_CASE("history: only seeds from 10,000,000 on have demanding clients and small limits",
+          "[history]") {
+  for (const std::uint64_t first : {1, 8'000'001, 9'000'001, 9'750'001, 10'000'001}) {
+    const bool demanding = first > 10'000'000;
+    bool grows = false;
+    bool small_limits = false;
+    for (std::uint64_t seed = first; seed < first + 16; ++seed) {
+      const plan p = draw_plan(some_history(seed));
+      CHECK(p.demanding == demanding);
+      CHECK(p.has(fault::brief_split) == demanding);
+      grows |= p.grows;
+      small_limits |= p.settings.stream_memory_max < node::config().stream_memory_max;
+    }
+    CHECK(grows == demanding);
+    CHECK(small_limits == demanding);
+  }
+}
+
 TEST_CASE("history: a kind of fault that is left out changes nothing about the others",
           "[history]") {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
