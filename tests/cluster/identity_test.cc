@@ -3,6 +3,9 @@
 #include <catch2/catch.hpp>
 
 #include "cluster/lone_swim.h"
+#include "oklog/cluster/abilities.h"
+#include "oklog/cluster/bucket_choice.h"
+#include "oklog/cluster/node_name.h"
 
 namespace oklog::cluster {
 namespace {
@@ -74,6 +77,25 @@ TEST_CASE(
   CHECK(identity_of(d) == identity{});
   set_identity(d, {newer, std::string(cluster_name_bytes_max, 'n')});
   CHECK(d.extra.size() <= extra_bytes_max);
+}
+
+TEST_CASE("K47: the offer of an ID never makes a node's gossip data too large", "[cluster]") {
+  member_data d = data_of(1);
+  set_abilities(d, {all_formats, all_formats});
+  set_line_ports(d, {1, 2, 3});
+  set_takes_tls(d, true);
+  set_documents_known(d, 1);
+  set_bucket_choice(d, {1, 1});
+  const std::string name(cluster_name_bytes_max, 'c');
+  set_node_name(d, node_name_from(std::string(100, 'n'), name));
+  set_identity(d, {ulid{}, name});
+  set_id_offer(d, {older, true});
+  CHECK(id_offer_of(d).lone_id == older);
+  CHECK(id_offer_of(d).awaits_peers);
+  set_identity(d, {newer, name});
+  CHECK(identity_of(d) == identity{newer, name});
+  CHECK(d.extra.size() <= extra_bytes_max);
+  CHECK(id_offer_of(d).lone_id == ulid{});
 }
 
 TEST_CASE("identity: a cluster name must be a single printable word", "[cluster]") {

@@ -240,6 +240,69 @@ TEST_CASE(
   CHECK(one_id(c, {0, 1, 2}));
 }
 
+TEST_CASE("K47: a lone node keeps its cluster ID when new nodes are added in any order", "[node]") {
+  using peer_lists = std::vector<std::vector<std::string>>;
+  // In the last three layouts, one of the new nodes can reach all of its peers without n0.
+  const peer_lists layouts[] = {{{"n0", "n1"}, {"n0", "n1"}, {"n0", "n1"}},
+                                {{"n1", "n2"}, {"n0"}, {"n0"}},
+                                {{}, {"n0"}, {"n1"}},
+                                {{}, {"n0", "n2"}, {"n1"}},
+                                {{"n1"}, {}, {"n0", "n1"}}};
+  const std::size_t layout = GENERATE(range<std::size_t>(0, 5));
+  const bool lone_first = GENERATE(false, true);
+  CAPTURE(layout, lone_first);
+  whole_nodes c(3);
+  c.config[0].gossip.alone_after = seconds(1);
+  REQUIRE(c.start(0));
+  REQUIRE(one_id(c, {0}));
+  const std::string id = cluster_id(c, 0);
+  c.world.run_for(seconds(5));
+  CHECK(c.stop(0) == 0);
+  for (std::size_t i = 0; i < 3; ++i) set_peers(c, i, layouts[layout][i]);
+  if (lone_first) {
+    REQUIRE(c.start(0));
+    c.world.run_for(minutes(2));
+    CHECK(cluster_id(c, 0) == id);
+  }
+  REQUIRE(c.start(1));
+  REQUIRE(c.start(2));
+  if (!lone_first) {
+    c.world.run_for(minutes(2));
+    REQUIRE(c.start(0));
+  }
+  CHECK(c.all_see(3));
+  CHECK(one_id(c, {0, 1, 2}, minutes(1)));
+  CHECK(cluster_id(c, 2) == id);
+}
+
+TEST_CASE("K47: a cluster keeps its ID when a lone node with an older ID joins it", "[node]") {
+  whole_nodes c(3);
+  c.config[0].gossip.alone_after = seconds(1);
+  REQUIRE(c.start(0));
+  REQUIRE(one_id(c, {0}));
+  set_peers(c, 1, {"n2"});
+  set_peers(c, 2, {"n1"});
+  REQUIRE(c.start(1));
+  REQUIRE(c.start(2));
+  REQUIRE(one_id(c, {1, 2}));
+  const std::string id = cluster_id(c, 1);
+  CHECK(c.stop(0) == 0);
+  set_peers(c, 0, {"n1"});
+  REQUIRE(c.start(0));
+  CHECK(c.all_see(3));
+  CHECK(cluster_ids(c, {0, 1, 2}) == std::set<std::string>{id});
+}
+
+TEST_CASE("K47: a peer that never responds delays a new cluster's ID for ten minutes", "[node]") {
+  whole_nodes c(3);
+  set_peers(c, 1, {"n0", "n2"});
+  REQUIRE(c.start(0));
+  REQUIRE(c.start(1));
+  c.world.run_for(minutes(9));
+  CHECK(cluster_ids(c, {0, 1}) == std::set<std::string>{""});
+  CHECK(one_id(c, {0, 1}, minutes(2)));
+}
+
 TEST_CASE(
     "identity: clusters with different names stay separate, even if some nodes have no cluster "
     "name set",
