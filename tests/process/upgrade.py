@@ -18,8 +18,8 @@ rules, erasures and cases. These must apply on every node in every mix of versio
 The load comes from many services. Sorting by service is enabled under that load, once all nodes are upgraded and
 write columns. Until then the directories keep their format, and afterwards the older binary is shut out.
 
-Versions 0.4.0 and 0.5.0 already support all these formats, so the directories must keep their format, and a downgrade
-must still be possible at the end."""
+Versions 0.4.0, 0.5.0 and 0.6.0 already support all these formats, so the directories must keep their format, and a
+downgrade must still be possible at the end."""
 import argparse
 import collections
 import json

@@ -14,6 +14,7 @@ import released_backup
 import released_formats
 import released_levels
 import released_reading
+import released_templates
 import s3_servers
 
 
@@ -89,6 +90,23 @@ class Stored(Case):
 
     def test_the_levels_and_clients_that_version_0_5_0_stored_are_not_used(self):
         released_levels.check(self, self.opened(released.RELEASED / "3bd252b7" / released_levels.LEVELS))
+
+    def test_the_template_blocks_of_version_0_6_0_can_be_searched_and_restored(self):
+        data = released.RELEASED / "2ed61de4" / released_templates.TEMPLATES
+        answer = records(released.answer_of(data))
+        self.assertEqual(len(answer), released_templates.LINES + 1)
+        node = self.opened(data, released_templates.FLAGS)
+        where = pathlib.Path(node.where)
+        self.assertEqual(records(oklog.run("query", "-files", str(where / "backup"), *released.EVERYTHING).stdout), answer)
+        released.do(where, node, "restore", "backup", "-store.path", "restored/store")
+        restored = self.node(*released_templates.FLAGS, where=str(where / "restored")).start()
+        for one in (node, restored):
+            self.assertTrue(released_templates.has_template_blocks(pathlib.Path(one.where, "store")))
+            self.assertEqual(records(one.lines(*released.EVERYTHING)), answer)
+            for words in (b"worker 7 of", answer[700][-1].split()[7]):
+                self.assertEqual(records(one.lines(*released.EVERYTHING, words.decode())), [r for r in answer if words in r[-1]])
+            one.forward(b"a line of today\n")
+            oklog.until(lambda n=one: n.metric("oklog_store_writes_templates"), "new lines to be stored as templates")
 
 
 class GoesOn(Case):
