@@ -54,7 +54,7 @@ class StreamCase(ClusterCase):
 
     def spread_lines(self):
         """Stores one line for each of 24 hours, with one replica. Returns a node, and another that has some lines."""
-        nodes = self.cluster("-store.replication-factor", "1")
+        nodes = self.cluster("-store.segment-replication-factor", "1")
         now = time.time()
         push(nodes[0], [json.dumps({"ts": int((now - hour * 3600 - 900) * 1000), "msg": f"order {hour}"}) for hour in range(24)])
         oklog.until(nodes[0].queue_is_empty, "the lines to be stored")
