@@ -293,6 +293,15 @@ TEST_CASE("repair: replicas that differ prove a shortage only if they hold too f
   CHECK_FALSE(plan_repair(s.view).lacks_replicas);
 }
 
+TEST_CASE("repair: duplicates that are not merged yet do not prove a shortage", "[node]") {
+  planned_stores s({part({piece(0, 10, 1), piece(0, 10, 2), piece(10, 5, 3)}, 7, false)});
+  s.add(b, {part({piece(0, 10, 1)}, 3)});
+  CHECK(plan_repair(s.view).lacks_replicas);
+  s.add(c, {part({piece(10, 5, 3)}, 4)});
+  CHECK(s.under_replicated() == 1);
+  CHECK_FALSE(plan_repair(s.view).lacks_replicas);
+}
+
 TEST_CASE("repair: a lone store that wants two copies says that it has one", "[node]") {
   planned_stores s({part({piece(0, 10, 1)}, 7)});
   CHECK(s.under_replicated() == 1);

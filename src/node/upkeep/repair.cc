@@ -97,8 +97,9 @@ bool repairer::note_returns() {
   return true;
 }
 
-bool repairer::verifying() const {
-  return !lacking_.empty() && !lacks_replicas_ && proof_.away().empty() &&
+// Returns true if partitions are in doubt although all stores are up, shortly after one returned.
+bool repairer::recovering() const {
+  return !lacking_.empty() && proof_.away().empty() &&
          env_.clock.boot() - returned_at_ < verifying_lasts_max;
 }
 
@@ -122,7 +123,7 @@ env::awaitable<void> repairer::passes() {
 
 // Between passes; not once a store is held for gone, whose copies others have to make.
 env::awaitable<void> repairer::rest() {
-  const bool hurry = hurry_ || proof_.near() || verifying();
+  const bool hurry = hurry_ || proof_.near() || recovering();
   const duration pause = hurry ? std::min(options_.repair_every, hurried) : options_.repair_every;
   const boot_time until = env_.clock.boot() + pause;
   bool woken = false;

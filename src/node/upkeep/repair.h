@@ -62,7 +62,7 @@ class repairer {
   const std::set<partition>& under_replicated() const { return lacking_; }
   // Returns true if those partitions are only waiting to be verified after a store has started or
   // returned. This requires that all stores are up and that no replica is known to be missing.
-  bool verifying() const;
+  bool verifying() const { return recovering() && !lacks_replicas_; }
   // What only stores hold that are away: answers lack it, until one of them is back.
   const out_of_reach& unreachable() const { return out_of_reach_; }
 
@@ -81,6 +81,7 @@ class repairer {
   // A store that goes away is noticed at once, also during a long pass.
   env::awaitable<void> watch();
   bool note_returns();
+  bool recovering() const;
   bool has_heard_all(const repair_view& view) const;
   void show();
   env::awaitable<void> plan(repair_view& view);

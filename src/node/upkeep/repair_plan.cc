@@ -118,26 +118,36 @@ class planner {
 
   // Returns true if the stores together hold too few records for each to have enough replicas.
   // Replicas that merely differ, as they do after a store has missed some writes, do not prove
-  // that. Records that are newer than the last pass are not required, because they may be on their
-  // way.
+  // that. Data that is newer than the last pass is not required, because it may be on its way.
   bool has_too_few_records(const partition& where) const {
-    std::uint64_t required = 0;
-    std::uint64_t held = 0;
     std::uint64_t replicas = v_.factor;
-    const auto add = [&](const store_catalogue& store) {
-      const catalogue_partition* now = store.find(where);
-      if (has_let_go(store, where)) {
+    std::vector<const store_catalogue*> stores{&v_.own};
+    for (const store_view& s : v_.others) {
+      if (has_let_go(s.held, where)) {
         replicas -= std::min<std::uint64_t>(replicas, 1);
-      } else if (now != nullptr) {
-        const catalogue_partition* was = before(v_, store.store_id, where);
-        if (now->counts()) held += now->digest.count;
-        if (was == nullptr) return;
-        required = std::max(required, std::min(was->digest.count, now->digest.count));
+      } else if (s.held.find(where) != nullptr) {
+        stores.push_back(&s.held);
       }
+    }
+    const auto is_short_of = [&](std::uint64_t records, const ulid& min, const ulid& max) {
+      std::uint64_t held = 0;
+      for (const store_catalogue* store : stores) {
+        const catalogue_partition* p = store->find(where);
+        if (p != nullptr && p->counts()) held += p->records_within(min, max);
+      }
+      return held < records * replicas;
     };
-    add(v_.own);
-    for (const store_view& s : v_.others) add(s.held);
-    return held < required * replicas;
+    return std::ranges::any_of(stores, [&](const store_catalogue* store) {
+      const catalogue_partition* now = store->find(where);
+      if (now == nullptr) return false;
+      // Until a replica is merged, its total may count a record twice, but one segment never does.
+      const bool is_exact = now->settled && unchanged(v_, store->store_id, *now);
+      if (is_exact && is_short_of(now->digest.count, ulid_min, ulid_max)) return true;
+      const catalogue_partition* was = before(v_, store->store_id, where);
+      return std::ranges::any_of(now->segments, [&](const catalogue_segment& s) {
+        return listed_before(was, s.hash) && is_short_of(s.records, s.min, s.max);
+      });
+    });
   }
 
   topic_set topics_of_copies() const {
