@@ -111,7 +111,7 @@ env::awaitable<result<>> log_tail::add_history(std::size_t memory) {
   }
   std::ranges::reverse(found->lines);
   queue_.add_history(std::move(found->lines));
-  reported_ = warnings_ = std::move(found->warnings);
+  history_warnings_ = reported_ = warnings_ = std::move(found->warnings);
   queued_.notify();
   co_return result<>{};
 }
@@ -144,6 +144,9 @@ env::awaitable<void> log_tail::wait_for_client() {
 std::string log_tail::heartbeat(boot_time now, const stream_state& is) {
   heartbeat_at_ = now + tail_coverage_every;
   std::vector<std::string> current = api::loki::warnings_of(is.with_late());
+  for (const std::string& warning : history_warnings_) {
+    if (std::ranges::count(current, warning) == 0) current.push_back(warning);
+  }
   const auto is_new = [&](const std::string& w) { return std::ranges::count(reported_, w) == 0; };
   // If the client is not reading, the newest warnings replace any unsent warnings.
   if (std::ranges::any_of(current, is_new)) warnings_ = current;

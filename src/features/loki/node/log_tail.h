@@ -56,6 +56,8 @@ class log_tail final : private answer_writer {
   std::optional<boot_time> behind_since_;  // When the current backlog began.
   std::vector<std::string> warnings_;      // To be sent with the next message.
   std::vector<std::string> reported_;      // Reported warnings that still apply.
+  // The history is not read again, so its warnings apply until the tail ends (rule K45).
+  std::vector<std::string> history_warnings_;
   boot_time heartbeat_at_{};
 };
 
