@@ -49,6 +49,10 @@ constexpr unused_rule unused_rules[] = {
     {"agents undo", "*,json,wait,to"},
     {"agents tag", "*,json,tag,host,add,remove"},
 
+    {.commands = "stream",
+     .names = "window",
+     .reason = "because a stream removes duplicates by itself"},
+
     // These flags require another flag.
     {.commands = "alert add", .names = "set,template", .without = "notify"},
     {.commands = "query,tail,logs,stream,changes,patterns,erase",

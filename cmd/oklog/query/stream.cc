@@ -113,7 +113,7 @@ int run_stream(const std::vector<std::string>& args) {
   declare(f, o.who);
   declare(f, o.pattern);
   f.add("m", o.first, "stop after N lines");
-  f.add("window", o.window, "how long to remember each line in order to remove duplicates");
+  f.add("window", o.window, "has no effect, because a stream removes duplicates by itself");
   f.add("ulid", o.ulid, "print each line's ID (a ULID) before the line");
   f.add("time", o.time, "print each line's timestamp before the line");
   f.add_positional(words);

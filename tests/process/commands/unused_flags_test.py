@@ -65,6 +65,7 @@ COMBINATIONS = [
     ("token.plain", "forward -token.plain -config.check -config /dev/null es://{nobody}/logs",
      "forward -token.plain -config.check -config /dev/null {nobody}"),
     ("i", "stream -i -m 0", "stream -i -m 0 -where a=b"),
+    ("window", "stream -window 9s -m 0", "stream -m 0"),
     ("ulid", "query -ulid -json", "query -ulid -o raw"),
     ("time", "tail -time -ulid", "tail -time -ulid=false"),
     ("H", "logs -H -top host", "logs -H"),
