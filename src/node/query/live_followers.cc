@@ -252,7 +252,9 @@ env::awaitable<result<>> live_followers::read(std::string address, follower& f) 
   f.tried = true;
   tried_.notify();
   if (std::exchange(f.lost, false)) note_gap(address, resumed.since);
-  if (const auto since = std::exchange(f.joined_since, std::nullopt)) into_.note_missed(*since);
+  if (const auto since = std::exchange(f.joined_since, std::nullopt)) {
+    into_.note_missed(with_late_lines(*since));
+  }
   while (true) {
     CO_TRY_LET(auto frame, co_await answer.next());
     if (!frame) co_return result<>{};
@@ -289,13 +291,21 @@ void live_followers::note_unread(const std::string& address, const api::unread_p
   }
 }
 
+// Returns the lowest ID that a live line can have if it arrived after `since`. Agents timestamp
+// their lines themselves, and may deliver them much later (rule K45).
+ulid live_followers::with_late_lines(const ulid& since) const {
+  const auto age_ms = static_cast<std::uint64_t>(live_age_max / std::chrono::milliseconds(1));
+  const ulid oldest = ulid::lowest(since.ms() - std::min(since.ms(), age_ms));
+  return std::min(since, std::max(oldest, late_floor_));
+}
+
 // After a reconnect the ingester resends what it still has. The stream queries the stores for the
 // rest, as far back as gap_max.
 void live_followers::note_gap(const std::string& address, const ulid& since) {
   const auto now = static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(env_.clock.now()), 0));
   const auto most = static_cast<std::uint64_t>(gap_max.count());
   const ulid from = std::max(since, ulid::lowest(now > most ? now - most : 0));
-  into_.note_missed(from);
+  into_.note_missed(since == from ? with_late_lines(from) : from);
   if (since == from || skipped_.size() >= skipped_max) return;
   skipped_.insert("ingester " + address + " could not be reached from " + format_ulid_time(since) +
                   " to " + format_ulid_time(from) +

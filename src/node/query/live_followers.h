@@ -34,6 +34,10 @@ class live_followers {
   live_followers(env::environment env, const membership& members, query q, live_watcher& into);
   ~live_followers();
 
+  // After an interruption, also queries for lines that arrived during it with older timestamps, as
+  // far back as the stream's start, or as q.from if `has_history` is true. This reads up to ten
+  // minutes of lines again, so it is only for a stream that removes the duplicates.
+  void include_late_lines(bool has_history) { late_floor_ = has_history ? q_.from : begun_.since; }
   // Until its task is stopped; then no connection is left.
   env::awaitable<void> run(env::event& changed);
   // Until every ingester that was there when it began is followed, or does not answer.
@@ -70,12 +74,14 @@ class live_followers {
   void note_version(const std::string& address, const answer_summary& said);
   void note_unread(const std::string& address, const api::unread_part& part);
   void note_gap(const std::string& address, const ulid& since);
+  ulid with_late_lines(const ulid& since) const;
 
   env::environment env_;
   const membership& members_;
   query q_;
   live_watcher& into_;
   position begun_;
+  ulid late_floor_ = ulid_max;  // Late lines are queried only from this ID onwards.
   bool first_ = true;
   env::event tried_;
   std::map<std::string, std::unique_ptr<follower>> followers_;
