@@ -21,6 +21,15 @@ inline accounting with_roster(accounting nodes, cluster::roster roster) {
   return nodes;
 }
 
+// Records which members have stopped or failed since `nodes` was taken, so that a gap can give the
+// reason. Members that have returned since then stay down (rule K43).
+inline void note_departures(accounting& nodes, const membership& members) {
+  for (cluster::member& m : nodes.members) {
+    const cluster::member* const latest = members.find(m.id);
+    if (in_service(m) && latest != nullptr && !in_service(*latest)) m = *latest;
+  }
+}
+
 // `known`: by this node's store, and maybe by others. The window in ms, unix. For all topics.
 inline accounting account_now(const env::environment& env, const membership& members,
                               cluster::roster known, std::uint64_t from_ms, std::uint64_t to_ms) {

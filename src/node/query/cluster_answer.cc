@@ -143,6 +143,7 @@ env::awaitable<bool> cluster_answer::learn_erasures() {
 
 // At this point, the only sources are the ingesters of the last attempt.
 void cluster_answer::decide_coverage(accounting start) {
+  note_departures(start, members_);
   snapshot_holders holders{{}, round_.pinned_ids()};
   for (const auto& s : sources_.all) holders.ingesters.insert(format(s->target.member));
   coverage_.emplace(std::move(start), round_.roster(), std::move(holders), tally_, bucket_.get());

@@ -56,6 +56,7 @@ env::awaitable<said_costs> cost_round::run() {
     holders.ingesters.insert(format(m.id));
   }
   co_await take_snapshots(what_.q.from, what_.q.to, std::move(ingesters));
+  note_departures(start, in_.members);
   holders.stores = stores_.pinned_ids();
   const snapshot_coverage covered(std::move(start), stores_.roster(), std::move(holders), in_.tally,
                                   in_.bucket);
