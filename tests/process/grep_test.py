@@ -288,7 +288,7 @@ class Following(oklog.Case):
         p.terminate()
         self.assertEqual(p.wait(oklog.PATIENCE), 0)
         self.assertEqual([first, *lines], sent)
-        self.assertIn("the response was interrupted", p.stderr.read().decode())
+        self.assertRegex(p.stderr.read().decode(), "the response was interrupted.*The output is incomplete")
 
     def test_a_store_that_cannot_be_reached_at_all_is_an_error(self):
         port = oklog.free_port()

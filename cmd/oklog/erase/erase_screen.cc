@@ -199,8 +199,12 @@ std::string erased_lines_text(std::uint64_t lines) {
 std::string erase_preview_screen(const api::erase_preview& preview, bool dry_run) {
   const erasure_findings& found = preview.found;
   std::string out = table_of_days(found);
-  out += found.lines == 0 ? "No stored lines match.\n"
-                          : erased_lines_text(found.lines) + " would be erased.\n";
+  if (found.lines > 0) {
+    out += erased_lines_text(found.lines) + " would be erased.\n";
+  } else {
+    out += found.searched_everything ? "No stored lines match.\n"
+                                     : "No lines match on the nodes that could be searched.\n";
+  }
   if (preview.parts > 0) {
     out += "That includes " + erase_count(preview.parts, "other part") +
            " of long lines, because all parts of a split line are erased together.\n";
@@ -272,7 +276,10 @@ std::string erase_receipt_screen(const api::erase_receipt& r) {
   const erasure_facts& facts = r.facts;
   const std::string from = facts.from.ms() == 0 ? "everything stored" : time_of_id(facts.from);
   std::string lines = with_commas(r.lines);
-  if (r.late_lines > 0) lines += ", of which " + with_commas(r.late_lines) + " arrived late";
+  if (r.late_lines > 0) {
+    lines += ", of which " + with_commas(r.late_lines) +
+             (r.facts.found.searched_everything ? " arrived late" : " were found later");
+  }
   std::string out = "erasure     " + format(facts.id) + "\n";
   out += confirmation_rows(r);
   out += "question    " + question_of_receipt(r) + "\n";

@@ -90,7 +90,8 @@ env::awaitable<std::optional<int>> print_body(http::client_response& r, answer_p
     auto piece = co_await r.next();
     if (!piece) {
       (void)to.finish();
-      co_return complain("the response was interrupted: " + piece.error().what);
+      co_return complain("the response was interrupted: " + piece.error().what +
+                         ". The output is incomplete, so run the query again");
     }
     if (!*piece) break;
     if (!to.feed(**piece)) co_return exit_done;  // whoever read us has seen enough

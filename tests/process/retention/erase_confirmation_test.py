@@ -28,6 +28,7 @@ class EraseConfirmation(named_cluster.Case):
     def test_an_erasure_on_one_store_stays_unconfirmed_until_a_second_store_has_it(self):
         first, second, third = self.filled(self.group(*["ingeststore"] * 3), 2)
         self.assertEqual((second.stop(), third.stop()), (0, 0))
+        self.assertIn("No lines match on the nodes that could be searched.", self.erase(first, "-q", "absent", "-dry-run")[1])
         code, output = self.erase_secrets(first)
         self.assertEqual(code, 2, output)
         for phrase in ("only 1 of 2 required stores", "already erased on n1,", "has not reached n2, n3."):
