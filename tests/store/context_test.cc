@@ -314,3 +314,19 @@ TEST_CASE("K44: a queue whose blocks all have late lines does not hide other sou
   const query q = make_query({{"q", "hit"}, {"after", "1"}, {"format", "raw"}});
   CHECK(local_contexts(q, w, context_blocks_max) == "hit\nafter\n");
 }
+
+TEST_CASE("K44: the neighbours of a later match do not bridge the place where a source stopped",
+          "[store][context]") {
+  const auto id = [](std::uint64_t n) { return ulid::make(1000 + n, 7, n); };
+  const neighbourhood source{"default", 7};
+  batch records;
+  for (const std::uint64_t n : {2, 4}) records.add(record_view{id(n), "default", "line"});
+  fetched_neighbours near;
+  near.begin_round({{source, id(1), 1, 3}, {source, id(3), 1, 3}});
+  near.learn({records}, {{0, context_side::after, id(3)}});
+  const auto second = near.next(source, id(1));
+  REQUIRE(second);
+  CHECK(second->id == id(2));
+  CHECK_FALSE(near.next(source, id(2)));
+  CHECK(near.waits());
+}

@@ -45,6 +45,7 @@ class fetched_neighbours final : public neighbour_finder {
   struct interval {
     ulid low;
     ulid high;
+    ulid origin;  // The ID that was asked about. Sources send its neighbours, but not its record.
   };
   struct area {
     std::map<ulid, record> records;

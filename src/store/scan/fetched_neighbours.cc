@@ -20,7 +20,7 @@ void fetched_neighbours::begin_round(std::vector<neighbour_ask> asks) {
   asks_ = std::move(asks);
   // As if there were nothing else: each source draws the limits in, to what it is known to have
   // given in full.
-  for (const neighbour_ask& a : asks_) areas_[a.of].known.push_back({ulid_min, ulid_max});
+  for (const neighbour_ask& a : asks_) areas_[a.of].known.push_back({ulid_min, ulid_max, a.id});
 }
 
 void fetched_neighbours::learn(const std::vector<batch>& records,
@@ -89,7 +89,9 @@ const fetched_neighbours::interval* fetched_neighbours::known_at(const neighbour
   if (area_at == areas_.end()) return nullptr;
   const interval* widest = nullptr;
   for (const interval& i : area_at->second.known) {
-    if (i.low <= id && id <= i.high && (!widest || widest->high < i.high)) widest = &i;
+    if (id < i.low || i.high < id || (widest != nullptr && i.high <= widest->high)) continue;
+    // If a source stopped before it reached a later match, this interval would skip that match.
+    if (i.origin <= id || area_at->second.records.contains(i.origin)) widest = &i;
   }
   return widest;
 }
