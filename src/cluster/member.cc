@@ -50,10 +50,13 @@ std::string_view name(state s) {
 //   7 its name                               node_name.h
 //   8 its bucket                             bucket_choice.h
 //   9 its offer of a cluster ID              identity.h
+//  10 the same, while it waits for a peer    identity.h
 
 namespace {
 
-constexpr char offer_tag = 9;  // awaits_peers u8, then the ID if there is one
+// The tag holds `awaits_peers`, because the field may take no more space than a cluster ID.
+constexpr char offer_tag = 9;
+constexpr char waiting_offer_tag = 10;
 
 void put_field(std::string& extra, char tag, std::string_view value) {
   extra.push_back(tag);
@@ -89,7 +92,7 @@ void drop_offer_if_full(member_data& d) {
   if (d.extra.size() <= extra_bytes_max) return;
   std::string extra;
   for_each_field(d.extra, [&extra](char tag, std::string_view value) {
-    if (tag != offer_tag) put_field(extra, tag, value);
+    if (tag != offer_tag && tag != waiting_offer_tag) put_field(extra, tag, value);
   });
   d.extra = std::move(extra);
 }
@@ -145,24 +148,26 @@ void set_identity(member_data& d, const identity& who) {
 }
 
 id_offer id_offer_of(const member_data& d) {
-  const std::string_view value = field_of(d, offer_tag);
   id_offer offer;
-  offer.awaits_peers = value.starts_with('\1');
-  if (value.size() > id_bytes) {
-    offer.lone_id.hi = get_int<std::uint64_t>(value.data() + 1);
-    offer.lone_id.lo = get_int<std::uint64_t>(value.data() + 9);
+  offer.awaits_peers = !field_of(d, waiting_offer_tag).empty();
+  const std::string_view value = field_of(d, offer.awaits_peers ? waiting_offer_tag : offer_tag);
+  if (value.size() >= id_bytes) {
+    offer.lone_id.hi = get_int<std::uint64_t>(value.data());
+    offer.lone_id.lo = get_int<std::uint64_t>(value.data() + 8);
   }
   return offer;
 }
 
 void set_id_offer(member_data& d, const id_offer& offer) {
   std::string value;
-  if (offer.awaits_peers || offer.lone_id != ulid{}) value.push_back(offer.awaits_peers ? 1 : 0);
   if (offer.lone_id != ulid{}) {
     put_int(value, offer.lone_id.hi);
     put_int(value, offer.lone_id.lo);
+  } else if (offer.awaits_peers) {
+    value.push_back(0);
   }
-  set_field(d, offer_tag, value);
+  set_field(d, offer.awaits_peers ? offer_tag : waiting_offer_tag, "");
+  set_field(d, offer.awaits_peers ? waiting_offer_tag : offer_tag, value);
 }
 
 ulid oldest_lone_id(std::span<const member> members) {
