@@ -41,7 +41,8 @@ class Readers(StreamCase):
 
     def mcp_reports_gap(self, node, tool):
         call = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": tool, "arguments": {"from": "30h"}}}
-        request = urllib.request.Request(f"http://{node.api}/mcp", json.dumps(call).encode(), {"Content-Type": "application/json"})
+        request = urllib.request.Request(f"http://{node.api}/mcp", json.dumps(call).encode(),
+                                         {"Content-Type": "application/json"})
         with HTTP.open(request, timeout=oklog.PATIENCE) as response:
             return b"INCOMPLETE" in response.read()
 
