@@ -22,6 +22,23 @@ std::string manifest_job(const ulid& cluster, std::uint64_t day) {
   return bucket::folder_of(cluster) + bucket::format_day(day);
 }
 
+// Returns true if an erased object waits for a manifest that the bucket dated in the future. The
+// wait before its deletion cannot begin until there is a manifest with a correct timestamp.
+bool delays_erasure(const bucket::stored_day& day, const bucket_context& context) {
+  const std::optional<wall_time> now = context.client.clock();
+  if (!now || !day.named) return false;
+  const wall_time future = *now + context.options.timing.hold;
+  const auto is_misdated = [&](const bucket::seen_manifest& manifest) {
+    return !manifest.replaced() && manifest.modified > future;
+  };
+  const auto is_waiting = [&](const bucket::manifest_entry& entry) {
+    return entry.state == bucket::object_state::erased && entry.marked > future &&
+           day.seen(entry.object.name) != nullptr;
+  };
+  return std::ranges::any_of(day.manifests, is_misdated) &&
+         std::ranges::any_of(day.named->entries, is_waiting);
+}
+
 // A manifest must not be replaced if it has a newer format or if access to it is denied.
 bool is_off_limits(const bucket::stored_day& day) {
   return std::any_of(day.manifests.begin(), day.manifests.end(),
@@ -157,6 +174,7 @@ bool manifest_writer::is_worth_writing(const cluster_plan& plan, const bucket::s
 bool manifest_writer::has_news(const cluster_plan& plan, const bucket::stored_day& day) const {
   const bucket::manifest_news news = news_for(plan, day);
   return bucket::unread_objects(day).size() > news.damaged.size() ||
+         delays_erasure(day, context_) ||
          is_worth_writing(plan, day, bucket::next_manifest(day, news));
 }
 
@@ -245,7 +263,7 @@ env::awaitable<result<>> manifest_writer::write(const cluster_plan& plan, std::u
   news.accept_loss = accepted != nullptr;
   CO_TRY(co_await read_footers(*day, news));
   const bucket::day_manifest next = bucket::next_manifest(*day, news);
-  if (!is_worth_writing(plan, *day, next)) co_return result<>();
+  if (!is_worth_writing(plan, *day, next) && !delays_erasure(*day, context_)) co_return result<>();
   const auto pack = [&] { return bucket::pack_manifest(next); };
   CO_TRY_LET(bucket::packed_manifest packed, co_await env::offload(context_.env.loop, pack));
   const bucket::contents_ptr known = context_.index.current();
