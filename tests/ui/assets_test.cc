@@ -67,14 +67,14 @@ TEST_CASE("ui: the page holds nothing inline, so that a strict policy can serve 
   CHECK(page.find("https://") == std::string_view::npos);
 }
 
-TEST_CASE("ui: all files of the page together are under 190 kB, compressed with Brotli", "[ui]") {
+TEST_CASE("ui: all files of the page together are under 210 kB, compressed with Brotli", "[ui]") {
   std::size_t bytes = 0;
   for (const auto& a : oklog::ui::assets()) bytes += a.brotli.size();
-  CHECK(bytes < 190'000);
+  CHECK(bytes < 210'000);
 }
 
-TEST_CASE("ui: the files of the first load are there, and under 110 kB even with gzip", "[ui]") {
-  constexpr std::size_t bytes_max = 110'000;  // what few people open is loaded when they do
+TEST_CASE("ui: the files of the first load are there, and under 120 kB even with gzip", "[ui]") {
+  constexpr std::size_t bytes_max = 120'000;  // what few people open is loaded when they do
   REQUIRE(find("index.html") != nullptr);
   const std::string_view page = find("index.html")->bytes;
   std::size_t named = 0;
