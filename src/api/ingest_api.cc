@@ -118,6 +118,7 @@ env::awaitable<result<>> handle_read_segment(ingest_service& service, const requ
   out.set("X-Oklog-Hash", to_hex(content.hash.value_or(hash128{})));
   out.set("X-Oklog-Shard", std::to_string(content.shard));
   out.set("X-Oklog-Bytes", std::to_string(content.bytes));
+  if (found->awaited) out.set("X-Oklog-Awaited", "1");
   auto sent = co_await send_content(service, id, content, out);
   service.keep_reading(id, true);
   co_return sent;

@@ -86,6 +86,7 @@ env::awaitable<result<ingest_client::segment_bytes>> ingest_client::read(std::st
   if (!announced) co_return fail(errc::corruption, "the ingester did not send the segment's hash");
   segment_bytes got;
   got.hash = *announced;
+  got.awaited = answer.header("X-Oklog-Awaited").has_value();
   const std::uint64_t expected = announced_bytes(answer);
   CO_TRY_LET(got.bytes, co_await answer.read_all(segment_bytes_max, expected));
   if (xxh3_128(got.bytes) != got.hash) {

@@ -75,6 +75,8 @@ struct ingest_log::active_segment {
   std::uint64_t records = 0;
   std::uint64_t first_serial = 0;  // of what was appended
   std::uint64_t last_serial = 0;
+  // This is below `first_serial` if a poisoned file's blocks were appended after newer ones.
+  std::uint64_t lowest_serial = 0;
   counter* reason = nullptr;
   std::uint32_t shard = 0;
   bool erasing = false;  // it holds listed records
@@ -222,20 +224,25 @@ std::uint64_t ingest_log::synced_through() const {
   return lowest - 1;
 }
 
-// The lowest serial that no store has yet, less one.
-std::uint64_t ingest_log::replicated_through() const {
-  std::uint64_t lowest = written_ + 1;
-  const auto look_at = [&lowest](std::uint64_t first_serial) {
-    if (first_serial != 0) lowest = std::min(lowest, first_serial);
+// Other segments do not matter, so a sender never waits for one that a store is still collecting.
+bool ingest_log::is_committed(std::uint64_t after, std::uint64_t through) const {
+  if (through <= after) return true;
+  if (written_ < through) return false;
+  if (!again_.empty() && again_.front().serial <= through) return false;
+  if (again_low_ != 0 && again_low_ <= through) return false;
+  const auto overlaps = [after, through](std::uint64_t first, std::uint64_t last) {
+    return first != 0 && first <= through && after < last;
   };
-  for (const auto& [order, s] : queue_) look_at(s->first_serial);
-  for (const auto& bad : poisoned_) look_at(bad->first_serial);
-  for (const auto* a : {retiring_.get(), flushing_.get(), active_.get()}) {
-    if (a != nullptr) look_at(a->first_serial);
+  for (const auto& [order, s] : queue_) {
+    if (overlaps(s->first_serial, s->last_serial)) return false;
   }
-  if (!again_.empty()) look_at(again_.front().serial);
-  look_at(again_low_);
-  return lowest - 1;
+  return std::ranges::none_of(unflushed(), [&overlaps](const active_segment* a) {
+    return overlaps(a->lowest_serial, a->last_serial);
+  });
+}
+
+bool ingest_log::is_awaited(std::uint64_t first_serial) const {
+  return first_serial != 0 && first_serial <= hurried_;
 }
 
 bool ingest_log::fell_short(std::uint64_t after, std::uint64_t through) const {
@@ -254,6 +261,9 @@ bool ingest_log::drained() const {
 namespace {
 
 constexpr unsigned lease_doublings_max = 3;
+// Limits how long senders wait for a store that crashes with their segment. A running store renews
+// its leases every three seconds.
+constexpr duration awaited_lease = std::chrono::seconds(15);
 // Senders that wait for their copies look at them within seconds.
 constexpr std::size_t shortages_max = 1000;
 
@@ -261,7 +271,9 @@ constexpr std::size_t shortages_max = 1000;
 
 // Twice as long each time that one ran out: a merge on a slow disk gets through in the end.
 duration ingest_log::lease_of(const segment& s) const {
-  return config_.pending_timeout * (1 << std::min(s.expired, lease_doublings_max));
+  duration lease = config_.pending_timeout;
+  if (is_awaited(s.first_serial) && s.expired == 0) lease = std::min(lease, awaited_lease);
+  return lease * (1 << std::min(s.expired, lease_doublings_max));
 }
 
 move_job ingest_log::make_move() const {
@@ -315,7 +327,7 @@ ingest_log::read_begin ingest_log::begin_read(std::string_view id, boot_time now
   if (s == nullptr || s->is != segment::state::pending) return {decision::not_found, {}};
   s->deadline = now + lease_of(*s);
   s->reading = true;
-  return {decision::done, read_job{s->content, {}}};
+  return {decision::done, read_job{s->content, {}}, is_awaited(s->first_serial)};
 }
 
 result<segment_content> ingest_log::end_read(read_job job) {
@@ -473,7 +485,7 @@ constexpr duration hurried_flush_age = std::chrono::seconds(1);
 // not use them all up.
 duration ingest_log::flush_age() const {
   duration age = config_.flush_age;
-  const bool hurried = active_ && active_->first_serial <= hurried_ && hurried_ != 0;
+  const bool hurried = active_ && is_awaited(active_->lowest_serial);
   if (active_ && active_->erasing) return age;
   if (hurried && queue_.size() < many_waiting) return std::min(age, hurried_flush_age);
   for (std::size_t n = many_waiting; n <= queue_.size() && age < flush_age_max; n += many_waiting) {
@@ -554,7 +566,7 @@ void ingest_log::add_flushed(active_segment& done, std::uint64_t bytes, std::uin
   }
   s->content.blocks = std::make_shared<const std::vector<block_ref>>(std::move(done.refs));
   s->file_name = renamed ? flushed_name(done.id) : active_name(done.id);
-  s->first_serial = done.first_serial;
+  s->first_serial = done.lowest_serial;
   s->last_serial = done.last_serial;
   s->packed = retiring_ != nullptr;  // what a copy's trailer says it does not say itself
   s->has_tail = retiring_ != nullptr;
@@ -1028,6 +1040,7 @@ void ingest_log::note_appended(write_job& job, boot_time boot) {
     }
     a.kept_bytes += b.block.bytes.size();
     a.last_serial = std::max(a.last_serial, b.serial);
+    if (a.lowest_serial == 0 || b.serial < a.lowest_serial) a.lowest_serial = b.serial;
     a.kept.push_back(std::move(b));
   }
   if (!job.batches.empty()) {

@@ -164,9 +164,8 @@ TEST_CASE("K30: an ingester does not write labels to its queue until every store
   check_host(labels_at_rest(h), 7);
 }
 
-TEST_CASE(
-    "replicated: a block counts as replicated once stores have committed it and all earlier blocks",
-    "[ingest]") {
+TEST_CASE("K50: a block counts as replicated once stores have committed its own segment",
+          "[ingest]") {
   sim::disk disk;
   harness h(disk);
   REQUIRE(h.open());
@@ -174,7 +173,7 @@ TEST_CASE(
   std::vector<std::uint64_t> serials;
   for (std::uint64_t i = 0; i < 4; ++i) {
     serials.push_back(bring(h, block_of(7, 1 + i, "x\n")));
-    CHECK(h.log->replicated_through() < serials.front());
+    CHECK_FALSE(h.log->is_committed(serials.back() - 1, serials.back()));
     h.write_and_flush();
   }
   std::vector<std::pair<std::string, hash128>> claimed;
@@ -184,15 +183,17 @@ TEST_CASE(
     claimed.emplace_back(c->id, *h.read(c->id)->hash);
   }
   CHECK(h.commit(claimed[1].first, claimed[1].second) == decision::done);
-  CHECK(h.log->replicated_through() == serials[0] - 1);
+  CHECK(h.log->is_committed(serials[0], serials[1]));
+  CHECK_FALSE(h.log->is_committed(0, serials[1]));
+  CHECK_FALSE(h.log->is_committed(serials[0], serials[2]));
   CHECK(h.commit(claimed[0].first, claimed[0].second) == decision::done);
-  CHECK(h.log->replicated_through() == serials[1]);
+  CHECK(h.log->is_committed(0, serials[1]));
   CHECK_FALSE(h.log->fell_short(0, serials[1]));
   // Commit one segment with one replica instead of two, and another with a damaged block.
   CHECK(h.finish(h.log->begin_commit(claimed[2].first, claimed[2].second, false, false)) ==
         decision::done);
   CHECK(h.finish(h.log->begin_commit(claimed[3].first, claimed[3].second, true)) == decision::done);
-  CHECK(h.log->replicated_through() == serials[3]);
+  CHECK(h.log->is_committed(0, serials[3]));
   CHECK(h.log->fell_short(serials[1], serials[2]));
   CHECK(h.log->fell_short(serials[2], serials[3]));
   CHECK_FALSE(h.log->fell_short(0, serials[1]));

@@ -77,6 +77,17 @@ TEST_CASE("consumer: claims until the first claim has its age, merges, commits, 
   CHECK(s.machine.claims() == 0);
 }
 
+TEST_CASE("K50: an awaited segment is merged as soon as there is nothing more to claim",
+          "[store]") {
+  script s;
+  s(in::wake{});
+  s.gather("a");
+  s(in::claimed{c("b")});
+  CHECK(s(in::fetched{c("b"), 0, 1000, {}, true}) == words{"claim_next"});
+  s.gather("c");
+  CHECK(s(in::nothing{}) == words{"merge a b c"});
+}
+
 TEST_CASE("consumer: enough bytes are merged at once", "[store]") {
   script s;
   s(in::wake{});

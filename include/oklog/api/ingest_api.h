@@ -17,7 +17,8 @@
 //   POST release?store=ID&run=N             200 "Released OK". The store's process `run` is
 //                                           stopping, and will not rely on any low-water mark again
 //   POST renew?id=ID                        200 "Renewed OK": the lease begins anew; 404
-//   GET  read?id=ID                         200 its bytes, with X-Oklog-Hash, -Shard, -Bytes; 404
+//   GET  read?id=ID                         200 its bytes, with X-Oklog-Hash, -Shard, -Bytes, and
+//                                           -Awaited if a sender waits for its replicas; 404
 //   POST commit?id=ID&hash=HEX&stores=ID,ID[&damaged=1]
 //                                           200 "Commit OK"; 404; 428 not read; 409 another hash,
 //                                           a lease that was lost, or fewer stores have it on disk
@@ -67,6 +68,7 @@ class ingest_service {
   struct content {
     ingest::decision what = ingest::decision::not_found;
     std::optional<ingest::segment_content> of;  // where `what` is done
+    bool awaited = false;                       // A sender is waiting for its replicas.
   };
   virtual env::awaitable<result<content>> read(std::string id) = 0;
   virtual env::awaitable<result<std::string>> read_piece(const ingest::segment_content& content,

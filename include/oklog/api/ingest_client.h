@@ -37,6 +37,8 @@ class ingest_client {
   struct segment_bytes {
     std::string bytes;
     hash128 hash;  // as announced, and found again over what arrived
+    bool awaited =
+        false;  // A sender is waiting for its replicas. Older versions never report this.
   };
   env::awaitable<result<segment_bytes>> read(std::string ingester, std::string id);
   // `stores` have all of it on disk.

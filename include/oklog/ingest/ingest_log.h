@@ -176,11 +176,13 @@ class ingest_log {
   std::uint64_t written_through() const { return written_; }
   // ... are on disk, file and directory. Durable lines may be acknowledged.
   std::uint64_t synced_through() const;
-  // ... were handed over to stores, whatever came of it: see fell_short().
-  std::uint64_t replicated_through() const;
+  // Returns true if the stores have committed all batches in (after, through]. They may have made
+  // too few replicas, which fell_short() reports.
+  bool is_committed(std::uint64_t after, std::uint64_t through) const;
   // Whether any batch in (after, through] was let go of with fewer copies than are wanted.
   bool fell_short(std::uint64_t after, std::uint64_t through) const;
-  // Somebody waits until that batch is handed over: its segment is flushed after a second.
+  // Notes that a sender is waiting for this batch to be replicated. Its segment and all earlier
+  // ones become awaited: they are flushed after a second, and stores merge them at once (K50).
   void hurry(std::uint64_t serial) { hurried_ = std::max(hurried_, serial); }
   // Nothing is in memory alone and no segment is active.
   bool drained() const;
@@ -203,6 +205,7 @@ class ingest_log {
   struct read_begin {
     decision what = decision::not_found;
     std::optional<read_job> job;
+    bool awaited = false;  // See hurry().
   };
   read_begin begin_read(std::string_view id, boot_time now);
   result<segment_content> end_read(read_job job);
@@ -268,6 +271,7 @@ class ingest_log {
   std::string new_id(wall_time now);
   std::string new_id_of(std::uint64_t ms);
   segment* find(std::string_view id) const;
+  bool is_awaited(std::uint64_t first_serial) const;
   duration lease_of(const segment& s) const;
 
   void note_shortage(const segment& s);

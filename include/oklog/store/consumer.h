@@ -63,6 +63,7 @@ class consumer {
       std::uint32_t shard;
       std::uint64_t raw_bytes;
       hash128 hash;  // of the bytes read
+      bool awaited = false;  // A sender is waiting, so the merge does not wait for more (K50).
     };
     struct fetch_failed {
       claim what;
@@ -143,6 +144,7 @@ class consumer {
     std::uint64_t raw_bytes = 0;
     hash128 hash;
     boot_time since;
+    bool awaited = false;
   };
   using outputs = std::vector<output>;
 

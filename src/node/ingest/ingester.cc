@@ -161,6 +161,7 @@ ingester::ingester(env::environment env, const ingest_options& options, metrics_
       arrived_(env.loop),
       progress_(env.loop),
       flushed_(env.loop),
+      committed_(env.loop),
       accepting_(env.loop),
       connections_(env.loop),
       read_buffer_(read_buffer_bytes, '\0'),
@@ -344,20 +345,26 @@ env::awaitable<result<>> ingester::until_may_read() {
   }
 }
 
-bool ingester::is_kept(std::uint64_t serial, session::promise as) const {
+bool ingester::is_kept(std::uint64_t after, std::uint64_t serial, session::promise as) const {
   if (as == session::promise::fast) return log_->written_through() >= serial;
   if (as == session::promise::durable) return log_->synced_through() >= serial;
-  return log_->replicated_through() >= serial;
+  return log_->is_committed(after, serial);
 }
 
 env::awaitable<result<>> ingester::until_kept(std::uint64_t after, std::uint64_t serial,
                                               session::promise as) {
   const bool replicated = as == session::promise::replicated;
   if (replicated) log_->hurry(serial);
-  while (!is_kept(serial, as)) {
+  while (!is_kept(after, serial, as)) {
     const bool stopped = co_await env::is_cancelled();
     if (stopped) co_return fail(errc::cancelled, "stopped");
-    co_await progress_.wait();
+    if (replicated) {
+      // Thousands of pushes may be waiting, so they are not woken by every write. The timeout
+      // covers a segment that leaves the queue without a commit, because all its lines were erased.
+      (void)co_await committed_.wait_for(rest_max);
+    } else {
+      co_await progress_.wait();
+    }
   }
   if (replicated && log_->fell_short(after, serial)) {
     co_return fail(errc::unavailable, "the lines were stored with too few replicas");
@@ -415,6 +422,7 @@ env::awaitable<result<api::ingest_service::content>> ingester::read(std::string 
   auto begun = log_->begin_read(id, env_.clock.boot());
   content answer;
   answer.what = begun.what;
+  answer.awaited = begun.awaited;
   if (begun.job) {
     co_await env::offload(env_.loop, [&begun] { begun.job->run(); });
     auto read = log_->end_read(std::move(*begun.job));
@@ -514,6 +522,7 @@ env::awaitable<result<ingest::decision>> ingester::commit(std::string id, hash12
     co_await env::offload(env_.loop, [&begun] { begun.job->run(); });
     (void)log_->end_move(std::move(*begun.job));  // logged there; committed all the same
     progress_.notify();
+    committed_.notify();
   }
   co_return begun.what;
 }

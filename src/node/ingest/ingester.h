@@ -169,9 +169,9 @@ class ingester final : public api::ingest_service {
   // Waits for that; errc::cancelled when stopped.
   env::awaitable<result<>> until_may_read();
   void received();
-  // Whether the batches up to `serial` are where it was promised: with the kernel, on disk, or with
-  // the stores. REQUIRES: a promise, not `of_the_port`.
-  bool is_kept(std::uint64_t serial, session::promise as) const;
+  // Whether the batches in (after, serial] are where it was promised: with the kernel, on disk, or
+  // with the stores. REQUIRES: a promise, not `of_the_port`.
+  bool is_kept(std::uint64_t after, std::uint64_t serial, session::promise as) const;
   // Until they are. Errors: cancelled; unavailable: of those behind `after` some went to fewer
   // stores than there should be copies, and nobody will know when that changes.
   env::awaitable<result<>> until_kept(std::uint64_t after, std::uint64_t serial,
@@ -282,6 +282,7 @@ class ingester final : public api::ingest_service {
   env::event arrived_;   // the inbox has news for the writer
   env::event progress_;  // something was written or synced: room, and acknowledgements
   env::event flushed_;   // a segment can be claimed
+  env::event committed_;  // the stores have committed a segment
   std::unique_ptr<ingest::ingest_log> log_;
   std::unique_ptr<env::listener> fast_;
   std::unique_ptr<env::listener> durable_;

@@ -171,6 +171,7 @@ class open_session {
     std::uint64_t bytes = 0;
     std::uint64_t oldest_ms = ulid::ms_max;
     boot_time since{};
+    std::uint64_t after = 0;  // No batch up to this serial holds any of the data.
   };
 
   // These functions run in the reader task.
@@ -516,6 +517,7 @@ void open_session::take(const block& b, session::checked_block checked) {
       promise_ == promise::durable ? ingest::modality::grouped : ingest::modality::fast;
   what.serial = in_.log().inbox().add_block(std::move(checked.records),
                                             std::move(checked.text_frame), how, now(), b.again);
+  if (what.serial > 0) what.after = what.serial - 1;
   in_.received();
   owe(what);
 }
@@ -591,7 +593,10 @@ env::awaitable<result<>> open_session::settle() {
   owed last;
   std::uint64_t oldest_ms = ulid::ms_max;
   const std::uint64_t before = settled_;
-  while (!owed_.empty() && in_.is_kept(owed_.front().serial, promise_)) {
+  const auto is_kept = [this](const owed& data) {
+    return in_.is_kept(std::max(data.after, settled_), data.serial, promise_);
+  };
+  while (!owed_.empty() && is_kept(owed_.front())) {
     last = owed_.front();
     owed_.pop_front();
     owed_bytes_ -= last.bytes;

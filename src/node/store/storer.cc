@@ -472,7 +472,7 @@ env::awaitable<void> storer::fetch(claim what) {
   watch_->gave(what.ingester);
   // What cannot be summarised goes into the merge all the same, which reports it as damaged.
   const auto summary = summarize_ingest_segment(got->bytes);
-  consumer::in::fetched in{what, 0, got->bytes.size(), got->hash};
+  consumer::in::fetched in{what, 0, got->bytes.size(), got->hash, got->awaited};
   if (summary) {
     in.shard = summary->shard;
     in.raw_bytes = summary->raw_bytes;

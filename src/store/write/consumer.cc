@@ -38,7 +38,8 @@ void consumer::take(outputs& o, boot_time now, const in::nothing&) {
   phase_ = phase::idle;
   if (!gathered_.empty()) {
     const boot_time ripe = gathered_.front().since + config_.target_age;
-    if (draining_ || now >= ripe) return start_merge(o);
+    const bool awaited = std::ranges::any_of(gathered_, &gathered::awaited);
+    if (draining_ || awaited || now >= ripe) return start_merge(o);
     o.push_back(out::wake_at{std::min(ripe, now + config_.delay)});
     return;
   }
@@ -56,9 +57,10 @@ void consumer::take(outputs& o, boot_time now, const in::fetched& i) {
   if (again != gathered_.end()) {
     // Its lease had run out, and it is ours once more: merged twice, it would look damaged.
     again->hash = i.hash;
+    again->awaited = i.awaited;
     return gather_on(o, now);
   }
-  const gathered got{i.what, i.shard, i.raw_bytes, i.hash, now};
+  const gathered got{i.what, i.shard, i.raw_bytes, i.hash, now, i.awaited};
   const bool fits = gathered_.empty() || (gathered_.front().shard == i.shard &&
                                           raw_bytes_ + i.raw_bytes <= claim_raw_bytes_max);
   if (!fits) {
