@@ -137,6 +137,10 @@ env::awaitable<bool> connection::serve_one() {
   how.keep_alive = (!refused || plain_refusal) && decoder.keep_alive() && !state_.draining &&
                    !door_.is_to_move(match.nearest);
   how.send_stall = limits_.send_stall;
+  how.release_body = [&req, &room] {
+    std::string().swap(req.body);
+    room.reset();
+  };
   responder out(env_, *stream_, how);
   const one_of<responder*> answering(state_.answers, &out);
   if (match.nearest) {

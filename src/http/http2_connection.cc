@@ -27,10 +27,14 @@ struct http2_connection::exchange {
 
   void refuse(const refusal& why) {
     refused = why;
+    release_body();
+    changed.notify();
+  }
+
+  void release_body() {
     std::string().swap(req.body);
     node_room.reset();
     connection_room.reset();
-    changed.notify();
   }
 
   request req;
@@ -39,7 +43,7 @@ struct http2_connection::exchange {
   std::uint64_t body_bytes_max = 0;
   std::optional<refusal> refused;
   body_share place;
-  std::optional<body_share> node_room;  // Both are empty once the request has been refused.
+  std::optional<body_share> node_room;  // Both are empty once the body has been released.
   std::optional<body_share> connection_room;
   bool ended = false;  // True once the whole request has arrived.
   bool reset = false;
@@ -259,6 +263,7 @@ env::awaitable<void> http2_connection::serve(stream_id id, exchange& call) {
       session_.respond(id, std::move(whole));
       flush();
     };
+    how.release_body = [&call] { call.release_body(); };
     responder out(env_, stream_, how);
     if (call.refused) {
       call.match.found = nullptr;

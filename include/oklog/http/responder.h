@@ -60,6 +60,7 @@ class responder {
     // If this is set, it receives the response, and nothing is written to the stream. HTTP/2 uses
     // it. The handler must not call begin() or upgrade().
     std::function<void(whole_response)> hand_over;
+    std::function<void()> release_body;  // Implements release_request_body(). May be empty.
   };
   responder(env::environment env, env::stream& to, const options& how);
   responder(const responder&) = delete;
@@ -73,6 +74,12 @@ class responder {
   // that neither it nor a proxy between takes a long search for a dead node. REQUIRES: each write()
   // ends where `sign` may stand.
   void say_while_silent(std::string sign) { sign_ = std::move(sign); }
+
+  // Frees the request's body and its share of the server's memory for bodies. A handler calls this
+  // before a long wait, and must not use the body afterwards.
+  void release_request_body() {
+    if (how_.release_body) how_.release_body();
+  }
 
   env::awaitable<result<>> send(unsigned status, std::string_view body);
   env::awaitable<result<>> send(unsigned status, header_list headers, std::string_view body);
