@@ -155,6 +155,8 @@ env::awaitable<result<>> take_document(intake_service& service, std::string_view
     TRY(check_meant_as_document(index, type, body));
     return intake::decode_document(body, index, id, to);
   };
+  // If the document has no ID, the hash of its text is used instead.
+  const std::string shown_id = id.empty() ? std::to_string(xxh3_64(r.body)) : std::string(id);
   const std::string_view input = is_otlp ? otlp_input : elastic_input;
   auto taking = take_push(service, r, out, std::string(input), std::move(decode));
   const intake_answer taken = co_await std::move(taking);
@@ -163,8 +165,7 @@ env::awaitable<result<>> take_document(intake_service& service, std::string_view
   std::string json = "{\"_index\":";
   append_json_text(json, index);
   json += ",\"_id\":";
-  // If the document has no ID, the hash of its text is used instead.
-  append_json_text(json, id.empty() ? std::to_string(xxh3_64(r.body)) : std::string(id));
+  append_json_text(json, shown_id);
   // The response omits "status" because rsyslog would treat that key as an error.
   json += R"(,"_version":1,"result":"created","_shards":{"total":1,"successful":1,"failed":0},)"
           R"("_seq_no":0,"_primary_term":1})";

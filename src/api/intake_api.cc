@@ -52,8 +52,8 @@ result<> read_parameter(const http::parameter& p, lines_wanted& to) {
   if (p.name.starts_with(label_prefix)) return read_label(p, to);
   if (p.name == "topic") return {};  // intake_service handles this parameter.
   if (p.name == "ack") {
-    if (p.value == "fast" || p.value == "durable") return {};
-    return fail(errc::invalid, "ack: expected fast or durable");
+    if (p.value == "fast" || p.value == "durable" || p.value == "replicated") return {};
+    return fail(errc::invalid, "ack: expected fast, durable or replicated");
   }
   if (p.name == "time") {
     if (p.value == "now") to.terms.dates = intake::line_dates::now;
@@ -165,7 +165,7 @@ env::awaitable<intake_answer> take_firehose_rest(intake_service& service, const 
     intake::decoder decode = [&](std::string_view body, intake::delivery& to) {
       return intake::decode_posted(body, terms, to, &next);
     };
-    auto taking = service.take(part, "lines", std::move(decode));
+    auto taking = service.take(part, "lines", std::move(decode), nullptr);
     taken = co_await std::move(taking);
     // Wait for the rate limit here, because a retry would spend it on the earlier parts again.
     if (taken.status == 429) continue;
@@ -190,7 +190,8 @@ env::awaitable<result<>> handle_lines(intake_service& service, const http::reque
   intake::decoder decode = [&](std::string_view body, intake::delivery& to) {
     return intake::decode_posted(body, how.terms, to, is_firehose ? &progress : nullptr);
   };
-  auto taking = take_push(service, r, out, "lines", std::move(decode));
+  const auto has_more_parts = [&progress] { return progress.has_more; };
+  auto taking = take_push(service, r, out, "lines", std::move(decode), has_more_parts);
   const intake_answer taken = co_await std::move(taking);
   if (taken.status == 200 && progress.has_more) {
     auto taking_rest = take_firehose_rest(service, r, how.terms, progress);
@@ -349,8 +350,11 @@ env::awaitable<result<>> refuse_other_signals(const http::request&, http::respon
 
 env::awaitable<intake_answer> take_push(intake_service& service, const http::request& r,
                                         http::responder& out, std::string input,
-                                        intake::decoder decode) {
-  auto taking = service.take(r, std::move(input), std::move(decode));
+                                        intake::decoder decode, std::function<bool()> needs_body) {
+  body_release release = [&out, &needs_body] {
+    if (!needs_body || !needs_body()) out.release_request_body();
+  };
+  auto taking = service.take(r, std::move(input), std::move(decode), std::move(release));
   intake_answer taken = co_await std::move(taking);
   // Round down, because the node itself delays a request that arrives slightly too early.
   const auto wait =

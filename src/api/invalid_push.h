@@ -15,7 +15,7 @@ inline env::awaitable<void> count_invalid_push(intake_service& service, const ht
   intake::decoder reject = [why](std::string_view, intake::delivery&) -> result<> {
     return fail(errc::invalid, std::string(why));
   };
-  auto taking = service.take(r, std::string(input), std::move(reject));
+  auto taking = service.take(r, std::string(input), std::move(reject), nullptr);
   (void)co_await std::move(taking);
 }
 

@@ -33,6 +33,11 @@ constexpr auto kind_table = std::to_array<kind>({
      "topics such as {topic}",
      "Derive topics from a label that has fewer distinct values", 0s,
      "lines for some topics are rejected", 10min},
+    {"pushes_not_replicated", rejected, origin::node,
+     "the node told senders to retry {times} {times|push|pushes} that required a replicated "
+     "acknowledgement, because {reason}",
+     "Make sure that enough stores are up and have disk space before the senders stop retrying", 0s,
+     "pushes cannot be replicated"},
     {"port_crowded", stalled, origin::node, "{detail}",
      "Make the senders use fewer connections, or spread them over more nodes", 0s,
      "too many senders are connected", 10min},

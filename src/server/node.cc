@@ -78,8 +78,7 @@ env::awaitable<result<>> process::impl::open() {
     authorizer_.audit().write_to(
         [this](const std::string& line) { return ingester_->write_audit(line); });
     CO_TRY(co_await ingester_->open());
-    inlet_ =
-        std::make_unique<inlet>(*ingester_, authorizer_, room.pushed, config_.in.topic_template);
+    inlet_ = std::make_unique<inlet>(*ingester_, authorizer_, room.pushed, config_.in);
     co_await inlet_->open();
     config_.in.tls_alone = config_.tls.require;
     ports_ = make_ports(*inlet_, tls_, config_.in);

@@ -114,6 +114,12 @@ result<> read_if_named(const word& w, std::string_view name, std::uint64_t& out)
 
 }  // namespace
 
+result<promise> parse_promise(std::string_view name) {
+  promise found{};
+  if (choose(promises, name, found)) return found;
+  return fail(errc::invalid, "must be fast, durable or replicated");
+}
+
 std::string format(const greeting& g) {
   std::string out(greeting_begin.substr(0, greeting_begin.size() - 1));
   if (g.ack != promise::of_the_port) put_word(out, "ack", name_of(promises, g.ack));

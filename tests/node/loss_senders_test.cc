@@ -147,6 +147,13 @@ const loss_scenario topic_limit = on_a_node("too_many_topics", 1, [](receiving_n
   CHECK(n.push_to_topic("bank") == 429);
 });
 
+const loss_scenario single_store = on_a_node("pushes_not_replicated", 0, [](receiving_node& n) {
+  n.config.in.min_ack = session::promise::replicated;
+  n.config.st.replication_factor = 2;
+  REQUIRE(n.start());
+  CHECK(n.push() == 503);
+});
+
 const loss_scenario crowd = on_a_node("port_crowded", 0, [](receiving_node& n) {
   REQUIRE(n.start());
   std::vector<std::unique_ptr<env::stream>> open(node::connections_max + 1);

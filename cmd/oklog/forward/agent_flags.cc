@@ -32,13 +32,6 @@ result<label> read_label(const std::string& text) {
   return l;
 }
 
-result<session::promise> read_promise(const std::string& text) {
-  if (text == "fast") return session::promise::fast;
-  if (text == "durable") return session::promise::durable;
-  if (text == "replicated") return session::promise::replicated;
-  return fail(errc::invalid, "must be fast, durable or replicated");
-}
-
 result<node::full_policy> read_policy(const std::string& text) {
   if (text == "block") return node::full_policy::block;
   if (text == "drop-oldest") return node::full_policy::drop_oldest;
@@ -104,7 +97,7 @@ std::optional<int> delivery_flags::apply(const flags& from, node::forward_config
   }
   config.topic = topic_;
   if (!ack_.empty()) {
-    const auto ack = read_promise(ack_);
+    const auto ack = session::parse_promise(ack_);
     if (!ack) return from.wrong("ack", ack.error().what);
     config.ack = *ack;
   }

@@ -71,6 +71,7 @@ struct serve_flags {
   std::vector<std::string> gelf;
   std::string otlp;
   std::string fluent;
+  std::string min_ack = "fast";
   std::string cluster = "tcp://:7659";
   std::string encrypt = "require";
   std::vector<std::string> peers;
@@ -157,6 +158,10 @@ void declare_ingest(serve_flags& s) {
           "the port is opened only if you set this flag");
   s.f.add("ingest.fluent-key", in.fluent_key,
           "file with the shared key that clients of -ingest.fluent must authenticate with");
+  s.f.add("ingest.min-ack", s.min_ack,
+          "weakest acknowledgement for pushes over HTTP and gRPC: fast (lines are on disk unless "
+          "the push has ?ack=fast), durable (they are always on disk) or replicated (all replicas "
+          "are stored, which takes about a second). Agents use their own -ack flag");
   s.f.add("ingest.path", in.path, "data directory of the ingester");
   s.f.add_bytes("ingest.max-line", in.log.receive.line_bytes_max,
                 "maximum line length in bytes; longer lines are split");
@@ -305,6 +310,9 @@ std::optional<int> check_values(serve_flags& s) {
   if (!disabled) return s.f.wrong("store.disable-shortcuts", disabled.error().what);
   s.config.st.disabled_shortcuts = *disabled;
   if (!s.config.ingest) return std::nullopt;
+  const auto min_ack = session::parse_promise(s.min_ack);
+  if (!min_ack) return s.f.wrong("ingest.min-ack", min_ack.error().what);
+  s.config.in.min_ack = *min_ack;
   ingest::receiver_options& lines = s.config.in.log.receive;
   if (is_topic_template(lines.topic)) {
     const auto parsed = topic_template::parse(lines.topic);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -32,20 +33,26 @@ struct intake_answer {
   duration retry_after{};             // How long the rate limit will still reject the client.
 };
 
+// Frees the body of a request that is waiting for its replicas. If it is empty, the body is kept.
+using body_release = std::function<void()>;
+
 class intake_service {
  public:
   virtual ~intake_service() = default;
   // Performs the steps common to all formats: decompression, topic selection, access control,
-  // limits and deduplication. Then waits up to 10 s until the lines are on disk (or only accepted,
-  // with ?ack=fast). `input` is a display name such as "loki". `decode` runs in the thread pool.
+  // limits and deduplication. Then waits up to 10 s until the lines are on disk, or as durable as
+  // ?ack= and -ingest.min-ack require. `input` is a display name such as "loki". `decode` runs in
+  // the thread pool.
   virtual env::awaitable<intake_answer> take(const http::request& r, std::string input,
-                                             intake::decoder decode) = 0;
+                                             intake::decoder decode, body_release release) = 0;
 };
 
 // Calls service.take(). If the rate limit rejects the request, also sets Retry-After in `out`.
+// After a success, the body of `r` may be gone, unless `needs_body` returned true after decoding.
 env::awaitable<intake_answer> take_push(intake_service& service, const http::request& r,
                                         http::responder& out, std::string input,
-                                        intake::decoder decode);
+                                        intake::decoder decode,
+                                        std::function<bool()> needs_body = {});
 
 // In all of the following functions, `service` must outlive the router.
 
@@ -56,6 +63,7 @@ env::awaitable<intake_answer> take_push(intake_service& service, const http::req
 //   label.NAME=VALUE  Adds a label to all lines. `host` defaults to the sender's address.
 //   time=line|now     Parses timestamps in all lines, or in none. The default is JSON lines only.
 //   ack=fast          Responds before the lines are on disk.
+//   ack=replicated    Responds only once the lines are replicated.
 //   format=json       Responds in JSON. The Accept header can also request this.
 //
 // Requests from Heroku and Firehose get the response formats that those services require. This

@@ -16,6 +16,7 @@
 #include "oklog/ingest/ingest_log.h"
 #include "oklog/node/access_options.h"
 #include "oklog/query/shortcuts.h"
+#include "oklog/session/greeting.h"
 #include "oklog/store/bucket_options.h"
 #include "oklog/store/neighbour_finder.h"
 #include "oklog/store/store_log.h"
@@ -50,6 +51,8 @@ struct ingest_options {
   // Returns the current host name, which replaces `machine`. It is null if -name was given.
   std::function<std::string()> host_name;
   std::string topic_template;  // for pushes that name no topic, such as "{namespace}"; or empty
+  // The weakest acknowledgement that a push over HTTP or gRPC can get.
+  session::promise min_ack = session::promise::fast;
   std::string path = "data/ingest";
   ingest::ingest_config log;
 };

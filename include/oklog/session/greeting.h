@@ -37,8 +37,11 @@ inline constexpr std::size_t stream_lines_bytes_max = 4ULL * 1024 * 1024;
 inline constexpr std::uint64_t wire_block_bytes_max = 8ULL * 1024 * 1024;
 
 // The durability of acknowledged lines. They survive a process crash (fast), a machine crash
-// (durable), or the loss of N - 1 stores (replicated).
+// (durable), or the loss of N - 1 stores (replicated). Stronger promises compare greater.
 enum class promise { of_the_port, fast, durable, replicated };
+// Parses the value of a flag. Fails with a message that lists the valid names.
+result<promise> parse_promise(std::string_view name);
+
 enum class encoding { lines, blocks };
 
 // The topic and labels of a stream. They never change.

@@ -1,12 +1,15 @@
 #include "node/intake/inlet.h"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "node/ingest/label_gate.h"
 #include "node/ingest/session_terms.h"
+#include "node/ingest/shortage.h"
 #include "oklog/access/token.h"
 #include "oklog/intake/unpack.h"
+#include "oklog/loss/report.h"
 
 namespace oklog::node {
 namespace {
@@ -22,6 +25,9 @@ constexpr duration cutoff_look_every = std::chrono::milliseconds(20);
 
 constexpr std::string_view busy = "this node is busy; try again";
 constexpr std::string_view disk_too_slow = "the disk is too slow; try again";
+constexpr std::string_view replicas_too_slow = "the stores did not replicate the lines in time";
+constexpr std::string_view left_before_replicas =
+    "the client disconnected before its lines were replicated; increase its timeout";
 constexpr std::string_view store_not_responding =
     "a store has stopped responding, which briefly delays lines with old timestamps; try again";
 // This message does not mention tokens, because the protocols on these ports cannot carry one.
@@ -46,9 +52,10 @@ std::string tenant_named_by(const http::request& r) {
   return std::string(r.header(api::tenant_header).value_or(""));
 }
 
-// Returns a key that, together with the body, identifies a request.
-std::string name_of(const http::request& r, const push_source& by) {
-  return by.name + "\n" + by.ip + "\n" + r.target + "\n" + tenant_named_by(r);
+// Returns a hash that is the same for a request and its retries.
+hash128 key_of(const http::request& r, const push_source& by) {
+  const std::string head = by.name + "\n" + by.ip + "\n" + r.target + "\n" + tenant_named_by(r);
+  return xxh3_128(r.body, xxh3_64(head));
 }
 
 // If the sender may write to only one topic, that topic is its default.
@@ -58,7 +65,19 @@ std::string topic_for(const access::principal& who, const std::string& otherwise
 }
 
 promise promise_of(const http::request& r) {
-  return r.param("ack") == "fast" ? promise::fast : promise::durable;
+  const auto wanted = r.param("ack");
+  if (wanted == "replicated") return promise::replicated;
+  return wanted == "fast" ? promise::fast : promise::durable;
+}
+
+// Returns the reason why the stores cannot make all replicas now, or an empty string if they can.
+std::string store_shortage_text(const membership& members) {
+  const store_shortage stores = shortage_of(members.all());
+  if (stores.alive >= stores.wanted) return {};
+  if (stores.alive == 0) return "no store is up";
+  return "only " + std::to_string(stores.alive) +
+         (stores.alive == 1 ? " store is" : " stores are") + " up, but the replication factor is " +
+         std::to_string(stores.wanted);
 }
 
 }  // namespace
@@ -108,13 +127,14 @@ struct inlet::decoded {
   std::string unpacked_;
 };
 
-inlet::inlet(ingester& in, authorizer& auth, std::size_t text_max, std::string topics)
+inlet::inlet(ingester& in, authorizer& auth, std::size_t text_max, const ingest_options& options)
     : in_(in),
       authorizer_(auth),
+      min_ack_(options.min_ack),
       salt_(in.environment().random.next()),
       text_bytes_max_(text_max),
       arrivals_(in.environment()),
-      topics_(in, std::move(topics)) {}
+      topics_(in, options.topic_template) {}
 
 env::awaitable<void> inlet::open() {
   std::string directory = in_.log().directory().path();
@@ -251,7 +271,7 @@ api::intake_answer inlet::refuse(const push_source& by, refusal why) {
 }
 
 env::awaitable<api::intake_answer> inlet::take(const http::request& r, std::string input,
-                                               intake::decoder decode) {
+                                               intake::decoder decode, api::body_release release) {
   line_sender who(in_.environment(), &authorizer_, r.who);
   auto admitted = admit(r, who, input);
   if (auto* no = std::get_if<refusal>(&admitted)) {
@@ -268,7 +288,7 @@ env::awaitable<api::intake_answer> inlet::take(const http::request& r, std::stri
     }
     co_return refused;
   }
-  auto taking = take_from(r, who, by, decode, until);
+  auto taking = take_from(r, who, by, decode, release, until);
   ++open_pushes_;
   api::intake_answer answer = co_await std::move(taking);
   --open_pushes_;
@@ -278,62 +298,104 @@ env::awaitable<api::intake_answer> inlet::take(const http::request& r, std::stri
 env::awaitable<api::intake_answer> inlet::take_from(const http::request& r, line_sender& who,
                                                     const push_source& by,
                                                     const intake::decoder& decode,
+                                                    const api::body_release& release,
                                                     boot_time until) {
   const env::environment& env = in_.environment();
-  decoded body(terms_of(by, who), text_bytes_, text_bytes_max_);
-  body.terms.exact = exact_ && exact_();
-  body.terms.tenant = tenant_named_by(r);
-  co_await env::offload(env.loop, [&] { body.run(r, decode); });
+  auto body = std::make_unique<decoded>(terms_of(by, who), text_bytes_, text_bytes_max_);
+  const api::body_release release_all = [&body, &release] {
+    body.reset();
+    if (release) release();
+  };
+  body->terms.exact = exact_ && exact_();
+  body->terms.tenant = tenant_named_by(r);
+  hash128 key;
+  co_await env::offload(env.loop, [&] {
+    key = key_of(r, by);
+    body->run(r, decode);
+  });
+  const promise as = std::max(promise_of(r), min_ack_);
+  if (body->outcome && as == promise::replicated && body->all->accepted() > 0) {
+    std::string shortage = store_shortage_text(in_.members());
+    if (!shortage.empty()) co_return refuse_unreplicated(by, std::move(shortage));
+  }
   // A retry is decoded too, because the decoder may produce a part of the response.
-  if (body.outcome) {
-    if (auto before = unanswered_.take(name_of(r, by), r.body, env.clock.boot())) {
-      auto waiting = answer_once_safe(r, by, std::move(*before), until);
+  if (body->outcome) {
+    if (auto before = unanswered_.take(key, env.clock.boot())) {
+      auto waiting = answer_once_safe(key, by, std::move(*before), release_all, until);
       api::intake_answer again = co_await std::move(waiting);
       co_return again;
     }
   }
-  who.note(body.all ? body.all->bytes() : r.body.size());
-  if (!body.outcome) {
-    const error& why = body.outcome.error();
+  who.note(body->all ? body->all->bytes() : r.body.size());
+  if (!body->outcome) {
+    const error& why = body->outcome.error();
     co_return refuse(by, {status_of(why.code), why.what});
   }
   api::intake_answer answer;
   if (by.topics) {
-    answer = topics_.screen(*body.all, who, by.id().shown());
+    answer = topics_.screen(*body->all, who, by.id().shown());
     if (!answer.why.empty()) {
       book().note_refused(by.input, by.id(), answer.why, rejection::unreported, answer.forbidden);
     }
   }
-  if (body.arrival_key) co_await recall_first_arrival(*body.arrival_key, *body.all);
-  if (by.topics || body.arrival_key) co_await env::offload(env.loop, [&] { body.finish(); });
-  answer.entries = body.all->entries();
-  answer.received_ms = body.all->now_ms();
-  answer.faults = body.all->faults();
-  answer.warning = ambiguous_date_warning(body.all->unusable_dates());
+  if (body->arrival_key) co_await recall_first_arrival(*body->arrival_key, *body->all);
+  if (by.topics || body->arrival_key) co_await env::offload(env.loop, [&] { body->finish(); });
+  answer.entries = body->all->entries();
+  answer.received_ms = body->all->now_ms();
+  answer.faults = body->all->faults();
+  answer.warning = ambiguous_date_warning(body->all->unusable_dates());
   if (env.clock.boot() >= until) co_return refuse(by, {503, std::string(busy)});
   // Write all lines at once, so that a request that is rejected for lack of space stores nothing.
-  stored what{put(std::move(*body.all), by, promise_of(r)), std::move(answer)};
-  auto waiting = answer_once_safe(r, by, std::move(what), until);
+  stored what{put(std::move(*body->all), by, as), std::move(answer)};
+  auto waiting = answer_once_safe(key, by, std::move(what), release_all, until);
   answer = co_await std::move(waiting);
   co_return answer;
 }
 
-env::awaitable<api::intake_answer> inlet::answer_once_safe(const http::request& r,
-                                                           const push_source& by, stored what,
+env::awaitable<api::intake_answer> inlet::answer_once_safe(hash128 key, const push_source& by,
+                                                           stored what,
+                                                           const api::body_release& release,
                                                            boot_time until) {
   const env::environment& env = in_.environment();
-  auto keeping = until_safe(what.mark);
+  const kept_mark mark = what.mark;
+  const bool needs_replicas = mark.as == promise::replicated && mark.serial != mark.before;
+  auto keeping = needs_replicas ? release_until_safe(mark, release) : until_safe(mark);
   const duration left = std::max(until - env.clock.boot(), duration(1));
   const auto kept = co_await env::with_timeout(env.loop, left, "the disk", std::move(keeping));
-  if (kept) co_return std::move(what.answer);
-  const kept_mark mark = what.mark;
-  unanswered_.note(name_of(r, by), r.body, std::move(what), env.clock.boot());
-  // If the lines are already on disk, the request was waiting for a store instead (rule K27).
-  auto writing = in_.until_kept(mark.before, mark.serial, mark.as);
-  const auto written =
-      co_await env::with_timeout(env.loop, duration(1), "the disk", std::move(writing));
-  const std::string_view why = written ? store_not_responding : disk_too_slow;
+  if (kept) {
+    if (needs_replicas && std::exchange(reported_unreplicated_, false)) {
+      loss::report_end(env, "pushes_not_replicated", "");
+    }
+    co_return std::move(what.answer);
+  }
+  // These lines will never get more replicas from this queue, so a retry must write them again.
+  if (kept.error().code == errc::unavailable) co_return refuse_unreplicated(by, kept.error().what);
+  unanswered_.note(key, std::move(what), env.clock.boot());
+  // If the lines are already safe, the request was waiting for a store instead (rule K27).
+  const bool is_safe = in_.is_kept(mark.before, mark.serial, mark.as);
+  if (needs_replicas && !is_safe && in_.is_kept(mark.before, mark.serial, promise::fast)) {
+    // A client that leaves early does not show that anything is wrong with the stores.
+    const bool is_overdue = until - env.clock.boot() < answer_within / 2;
+    if (is_overdue) co_return refuse_unreplicated(by, std::string(replicas_too_slow));
+    co_return refuse(by, {503, std::string(left_before_replicas), rejection::unreported});
+  }
+  const std::string_view why = is_safe ? store_not_responding : disk_too_slow;
   co_return refuse(by, {503, std::string(why), rejection::unreported});  // No line is lost.
+}
+
+// The memory stays reserved until the lines are in a file, because it also limits the inbox.
+env::awaitable<result<>> inlet::release_until_safe(kept_mark mark,
+                                                   const api::body_release& release) {
+  in_.log().hurry(mark.serial);
+  CO_TRY(co_await in_.until_kept(mark.before, mark.serial, promise::fast));
+  release();
+  co_return co_await until_safe(mark);
+}
+
+api::intake_answer inlet::refuse_unreplicated(const push_source& by, std::string reason) {
+  reported_unreplicated_ = true;
+  loss::report(in_.environment(), "pushes_not_replicated", {.values = {{"reason", reason}}});
+  return refuse(by, {503, std::move(reason) + "; try again", rejection::unreported});
 }
 
 kept_mark inlet::mark_now(promise as) const {

@@ -30,19 +30,17 @@ class unanswered {
   static constexpr std::size_t most = 1000;  // The oldest entries are evicted first.
   static constexpr duration remembered = std::chrono::minutes(10);
 
-  // Records a request. `from` identifies the sender and the URL.
-  void note(std::string_view from, std::string_view body, Outcome outcome, boot_time now) {
+  // Records a request. `key` is a hash of its sender, URL and body.
+  void note(const hash128& key, Outcome outcome, boot_time now) {
     if (all_.size() >= most) all_.pop_front();
-    all_.push_back({name(from, body), now, std::move(outcome)});
+    all_.push_back({key, now, std::move(outcome)});
   }
 
   // Removes and returns the outcome of an identical earlier request, if there is one.
-  std::optional<Outcome> take(std::string_view from, std::string_view body, boot_time now) {
+  std::optional<Outcome> take(const hash128& key, boot_time now) {
     while (!all_.empty() && now - all_.front().since >= remembered) all_.pop_front();
-    if (all_.empty()) return std::nullopt;
-    const hash128 wanted = name(from, body);
     for (auto at = all_.begin(); at != all_.end(); ++at) {
-      if (at->name != wanted) continue;
+      if (at->key != key) continue;
       Outcome found = std::move(at->outcome);
       all_.erase(at);
       return found;
@@ -52,13 +50,10 @@ class unanswered {
 
  private:
   struct one {
-    hash128 name;
+    hash128 key;
     boot_time since;
     Outcome outcome;
   };
-  static hash128 name(std::string_view from, std::string_view body) {
-    return xxh3_128(body, xxh3_64(from));
-  }
 
   std::deque<one> all_;
 };
@@ -90,13 +85,14 @@ struct kept_mark {
 class inlet final : public api::intake_service {
  public:
   // `in` and `auth` must outlive this object. `text_max` limits the total bytes of all requests in
-  // progress. `topics` is the template from -ingest.topic, or empty.
-  inlet(ingester& in, authorizer& auth, std::size_t text_max, std::string topics);
+  // progress.
+  inlet(ingester& in, authorizer& auth, std::size_t text_max, const ingest_options& options);
   // Loads the requests that arrived shortly before a restart. Call it before accepting any lines.
   env::awaitable<void> open();
 
   env::awaitable<api::intake_answer> take(const http::request& r, std::string input,
-                                          intake::decoder decode) override;
+                                          intake::decoder decode,
+                                          api::body_release release) override;
 
   // Returns true while an HTTP request that has been accepted is waiting for its response.
   bool has_open_pushes() const { return open_pushes_ > 0; }
@@ -120,7 +116,8 @@ class inlet final : public api::intake_service {
   // Writes the whole delivery to the log immediately, even during shutdown, because data that was
   // read from a port cannot be returned to the sender. Also reports rejected and changed entries.
   kept_mark put(intake::delivery all, const push_source& by, session::promise as);
-  // Waits until the lines have reached the requested durability. May fail with `cancelled`.
+  // Waits until the lines have reached the requested durability. May fail with `cancelled`, or
+  // with `unavailable` if the stores made fewer replicas than were requested.
   env::awaitable<result<>> until_safe(kept_mark mark);
   bool is_proxy(std::string_view ip) const { return authorizer_.is_proxy(ip); }
   // Sends a final message and gives the client time to read it. `message` must outlive the call.
@@ -154,10 +151,15 @@ class inlet final : public api::intake_service {
   env::awaitable<void> until_cutoff_known();
   env::awaitable<api::intake_answer> take_from(const http::request& r, line_sender& who,
                                                const push_source& by, const intake::decoder& decode,
-                                               boot_time until);
+                                               const api::body_release& release, boot_time until);
   // Returns the response once the lines are safely stored, or an error if `until` passes first.
-  env::awaitable<api::intake_answer> answer_once_safe(const http::request& r, const push_source& by,
-                                                      stored what, boot_time until);
+  env::awaitable<api::intake_answer> answer_once_safe(hash128 key, const push_source& by,
+                                                      stored what, const api::body_release& release,
+                                                      boot_time until);
+  // Like until_safe(), but calls `release` before it waits for replicas.
+  env::awaitable<result<>> release_until_safe(kept_mark mark, const api::body_release& release);
+  // Rejects a push that requires replicas, and reports this to the loss log.
+  api::intake_answer refuse_unreplicated(const push_source& by, std::string reason);
   api::intake_answer refuse(const push_source& by, refusal why);
   kept_mark mark_now(session::promise as) const;
   void add(batch records, kept_mark& to);
@@ -165,6 +167,8 @@ class inlet final : public api::intake_service {
 
   ingester& in_;
   authorizer& authorizer_;
+  session::promise min_ack_;
+  bool reported_unreplicated_ = false;
   std::uint64_t salt_;
   std::atomic<std::uint64_t> numbered_ = 0;
   std::uint64_t text_bytes_max_;

@@ -30,6 +30,7 @@ export const noticesZh: Record<string, string> = {
   node_lines_lost: "节点 {subject} 已用 -accept-loss 移除，它可能持有某些日志（{lines}）的唯一副本。如果发送方仍有这些日志，请重新发送",
   topic_forbidden: "{sender} 推送的部分日志被拒绝，因为它无权写入相应的主题，例如 {topic}；请把这些主题加入访问文件中它的那一行，或停止发送",
   too_many_topics: "本节点已达到每小时 {n} 个主题的上限，已让 {sender} 稍后重发新主题（例如 {topic}）的日志；请改用取值较少的标签来生成主题",
+  pushes_not_replicated: "节点已让发送方重试 {times} 次需要副本确认的推送：{reason}。请在发送方停止重试之前，确保有足够的存储节点在线且有磁盘空间",
   labels_cut: "来自 {sender}（{input}）的日志标签过多或过长，以下标签已被丢弃或截短，无法用于查询：{labels}。请减少标签，或把这些值写入日志行",
   sender_rejected: "节点拒绝了来自 {sender}（{input}）的日志（{lines}）：{reason}。请尽快排除原因，因为许多发送方会丢弃被拒绝的日志",
   stranger_rejected: "节点拒绝了来自 {sender}（{input}）的日志（{lines}），该发送方在此前一天内没有向它成功发送过日志：{reason}。如果这是你的发送方，请更正它的设置或它在访问文件中的条目",
