@@ -286,7 +286,7 @@ env::awaitable<void> agent::run_lane(session_lane* lane) {
 // Spooled lines must not go to another cluster that has taken over an ingester's address.
 result<> agent::admit(const session::welcome& host, const ingester_target& target) {
   if (!home_->admits(host.cluster, host.node)) {
-    if (!std::exchange(logged_other_cluster_, true)) {
+    if (rejected_.note(format(target.at), env_.clock.boot())) {
       env_.log.error(
           "an ingester belongs to another cluster than this agent, so no lines are sent to it. To "
           "move this agent to that cluster, restart it with a different ingester address",
@@ -307,13 +307,22 @@ std::string agent::connection_error() const {
          (last.empty() ? "" : "; " + last);
 }
 
+void agent::log_rejected_address(const std::string& address, std::string_view reason) {
+  if (!rejected_.note(address, env_.clock.boot())) return;
+  env_.log.warn("ignoring the address of an ingester", {{"address", address}, {"reason", reason}});
+}
+
 // Returns false if the ingester's address cannot be parsed.
 bool agent::learn_ingester(const session::peer& p) {
   auto at = env::parse_address(p.address, ingester_port());
-  if (!at) return false;
+  if (!at) {
+    log_rejected_address(p.address, at.error().what);
+    return false;
+  }
   if (env_.self != nullptr) env_.self->hear_of_tls(*at, p.tls);
   at->tls = only_tls_;
   if (only_tls_ && !p.tls) {
+    log_rejected_address(p.address, "it does not offer TLS, which this agent requires");
     learned_.erase(p.id);
   } else if (learned_.size() < learned_max || learned_.contains(p.id)) {
     learned_.insert_or_assign(p.id, ingester_target{*at, p.id});
@@ -814,7 +823,7 @@ env::awaitable<void> agent::adopt(std::string note) {
                 {{"before", home_->id()}});
   home_->forget();
   learned_.clear();
-  logged_other_cluster_ = false;
+  rejected_.clear();
   foreign_ingester_.clear();
   if (fleet_) co_await fleet_->adopt();
   const std::string text = home_->text();

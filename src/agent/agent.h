@@ -15,6 +15,7 @@
 #include "agent/holdings_reporter.h"
 #include "agent/loss_reporter.h"
 #include "agent/output_lane.h"
+#include "agent/rejected_addresses.h"
 #include "agent/session_lane.h"
 #include "oklog/base/seldom.h"
 #include "oklog/forward/home.h"
@@ -103,6 +104,7 @@ class agent {
   result<> admit(const session::welcome& host, const ingester_target& target);
   void learn(const session::welcome& host, const ingester_target& target);
   bool learn_ingester(const session::peer& p);
+  void log_rejected_address(const std::string& address, std::string_view reason);
   void learn_cluster(const session::welcome& host);
   void hear_update(const session::welcome& update);
   env::awaitable<void> refresh_welcome();
@@ -174,7 +176,7 @@ class agent {
   boot_time refreshed_at_{};
   bool doubts_clock_ = false;  // True if an update suggests that the clock offset is wrong.
   std::int64_t logged_offset_ms_ = 0;
-  bool logged_other_cluster_ = false;
+  rejected_addresses rejected_;
   // The last ingester found to belong to another cluster. Cleared once our own cluster responds.
   std::string foreign_ingester_;
   bool logged_old_ = false;

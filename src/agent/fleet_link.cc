@@ -66,7 +66,7 @@ env::awaitable<void> fleet_link::end() {
 
 env::awaitable<void> fleet_link::adopt() {
   ++home_number_;
-  logged_other_cluster_ = false;
+  rejected_.clear();
   known_.clear();
   nodes_.forget_learned();
   inputs_.memory.adopts = true;
@@ -119,7 +119,7 @@ bool fleet_link::is_home(const api::agent_answer& said) {
   // A node that has just started may not have its cluster ID yet.
   if (said.cluster.empty() && !around_.home.id().empty()) return around_.home.knows(node);
   if (around_.home.admits(said.cluster, node)) return true;
-  if (!std::exchange(logged_other_cluster_, true)) {
+  if (rejected_.note(nodes_.url(), env_.clock.boot())) {
     env_.log.error(
         "ignoring a node because it belongs to another cluster than this agent. To move the agent "
         "to that cluster, run `oklog agents adopt` on this machine",

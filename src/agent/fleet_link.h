@@ -9,6 +9,7 @@
 
 #include "agent/fleet_inputs.h"
 #include "agent/fleet_nodes.h"
+#include "agent/rejected_addresses.h"
 #include "features/fleet/agent_report.h"
 #include "features/fleet/fleet_api.h"
 #include "oklog/env/task_group.h"
@@ -68,7 +69,7 @@ class fleet_link {
   // Incremented when the agent changes cluster, so that late responses can be discarded.
   std::uint64_t home_number_ = 0;
   bool answered_ = false;  // True once the current node has responded.
-  bool logged_other_cluster_ = false;
+  rejected_addresses rejected_;
   std::string error_;  // Why no node responds, or empty if a node does.
   seldom failures_{std::chrono::minutes(5)};
 };

@@ -5,6 +5,7 @@
 #include "input/machine_origin.h"
 #include "input/report_loss.h"
 #include "oklog/base/find_bytes.h"
+#include "oklog/base/seldom.h"
 #include "oklog/base/text.h"
 #include "oklog/env/address.h"
 #include "oklog/env/task_group.h"
@@ -72,6 +73,12 @@ class socket_input final : public input {
       if (!client) {
         ended = client.error();
       } else if (clients_.size() >= clients_max) {
+        if (const auto times = rejections_.note(env_.clock.boot())) {
+          env_.log.warn("a socket input rejected a client because too many are connected",
+                        {{"address", address_of(how_)},
+                         {"client", format((*client)->remote())},
+                         {"times", times}});
+        }
         (*client)->close(true);
         note_trouble("rejecting new connections because the limit of 256 has been reached");
       } else {
@@ -149,6 +156,7 @@ class socket_input final : public input {
   std::unique_ptr<env::datagram> port_;
   client_list clients_;
   env::task_group serving_;
+  seldom rejections_;
   bool finishing_ = false;
 };
 
