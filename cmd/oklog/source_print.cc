@@ -2,6 +2,7 @@
 
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/printer.h"
+#include "oklog/base/text.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -46,6 +47,10 @@ std::string sources_text(const source_coverage& s, wall_time now) {
     text += all && s.hosts == 2 ? "both" : with_commas(s.complete);
     if (!all) text += " of " + with_commas(s.hosts);
     text += s.hosts == 1 ? " host" : " hosts";
+    if (!s.late_hosts.empty()) {
+      text += s.late_hosts.size() == s.complete ? " (" : " (furthest behind: ";
+      text += printable(join_with(s.late_hosts, ", ")) + ")";
+    }
   }
   for (const source_coverage::holder& h : s.holding) {
     text += (text.empty() ? "" : "; ") + text_of(h, now);

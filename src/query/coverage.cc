@@ -136,6 +136,7 @@ ordered_json sources_json(const source_coverage& s, bool partial) {
     if (s.until) j["complete_until"] = format_rfc3339(*s.until);
     if (s.to_the_end) j["to_the_end"] = true;
     if (s.late) j["late"] = true;
+    if (!s.late_hosts.empty()) j["late_hosts"] = s.late_hosts;
   }
   ordered_json holding = ordered_json::array();
   for (const source_coverage::holder& h : s.holding) {
@@ -294,6 +295,10 @@ result<source_coverage> read_sources(const json& j) {
   s.more = count_in(j, "more");
   s.to_the_end = flag_in(j, "to_the_end");
   s.late = flag_in(j, "late");
+  for (const json& host : list_in(j, "late_hosts")) {
+    if (!host.is_string()) return fail(errc::corruption, "expected a host name");
+    s.late_hosts.push_back(host.get<std::string>());
+  }
   TRY_LET(s.until, optional_time_in(j, "complete_until"));
   for (const json& one : list_in(j, "holding")) {
     if (!member_in(one, "host").is_string()) return fail(errc::corruption, "expected a host name");

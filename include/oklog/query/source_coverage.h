@@ -15,6 +15,7 @@ namespace oklog {
 
 struct source_coverage {
   static constexpr std::size_t named_max = 5;
+  static constexpr std::size_t late_hosts_max = 3;
 
   struct holder {
     std::string host;
@@ -31,6 +32,8 @@ struct source_coverage {
   bool late = false;            // True if `until` is well before both the query's end and now.
   std::vector<holder> holding;  // The other hosts, sorted with the longest delay first.
   std::uint64_t more = 0;       // The number of hosts omitted from `holding`.
+  // If `late` is set, these are the `complete` hosts that cause it, with the longest delay first.
+  std::vector<std::string> late_hosts = {};
 
   // Returns true if a host is known to be behind. A host whose progress is unknown does not count.
   bool lags() const {

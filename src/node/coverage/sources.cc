@@ -86,12 +86,14 @@ source_coverage sources_of(const query& q, const std::vector<host_holdings>& hos
   const std::uint64_t usual = usual_until(hosts, end_ms);
   std::uint64_t until_ms = end_ms;
   std::vector<const host_holdings*> behind;
+  std::vector<const host_holdings*> late;
   for (const host_holdings& h : hosts) {
     if (h.until_ms == 0 || std::min(h.until_ms, end_ms) + lag_ms < usual) {
       behind.push_back(&h);
     } else {
       ++all.complete;
       until_ms = std::min(until_ms, h.until_ms);
+      if (h.until_ms + lag_ms < end_ms) late.push_back(&h);
     }
   }
   if (all.complete > 0) {
@@ -101,6 +103,9 @@ source_coverage sources_of(const query& q, const std::vector<host_holdings>& hos
   }
   std::stable_sort(behind.begin(), behind.end(),
                    [](const auto* a, const auto* b) { return a->until_ms < b->until_ms; });
+  std::ranges::stable_sort(late, {}, &host_holdings::until_ms);
+  late.resize(std::min(late.size(), source_coverage::late_hosts_max));
+  for (const host_holdings* h : late) all.late_hosts.push_back(holder_of(*h).host);
   const std::size_t named = std::min(behind.size(), source_coverage::named_max);
   for (std::size_t i = 0; i < named; ++i) all.holding.push_back(holder_of(*behind[i]));
   all.more = behind.size() - named;

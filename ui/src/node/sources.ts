@@ -15,6 +15,7 @@ export interface Sources {
   until: number; // In ms, or NaN if unknown.
   toTheEnd: boolean; // True if the up-to-date hosts will add no more lines to the searched time range.
   late: boolean; // True if all hosts are lagging.
+  lateHosts: string[]; // The hosts that are furthest behind, if `late` is set.
   holding: Holder[];
   more: number; // The number of hosts with undelivered lines that are omitted from `holding`.
 }
@@ -28,6 +29,7 @@ export function sourcesOf(j: unknown): Sources | undefined {
     until: time(j, "complete_until"),
     toTheEnd: j.to_the_end === true,
     late: j.late === true,
+    lateHosts: list(j, "late_hosts").filter((h): h is string => typeof h === "string"),
     holding: list(j, "holding").filter((h) => typeof part(h, "host") === "string").map(holderOf),
     more: count(j, "more") ?? 0,
   };

@@ -25,9 +25,9 @@ export function saySources(s: Sources | undefined): void {
     return hideNotice("sources");
   }
   writtenUntil.value = "";
-  const details = s.holding.map(holderText);
+  const details = [...s.lateHosts.map((host) => ({ host, lines: 0, until: s.until, silent: false })), ...s.holding].map(holderText);
   if (s.more > 0) details.push(t("and {n} more", { n: number(s.more) }));
-  const causes = ["sources", ...s.holding.map((h) => h.host)];
+  const causes = ["sources", ...s.lateHosts, ...s.holding.map((h) => h.host)];
   showNotice({ about: "sources", level: "note", text: text || t("Some hosts have not sent all their lines yet:"), details, causes });
 }
 

@@ -41,6 +41,11 @@ void tool_answer::set_coverage(const coverage& covered) {
   for (const std::string& sentence : covered.given_up) add_gap(sentence);
   if (!covered.sources || !covered.sources->lags()) return;
   coverage_ += " Some hosts have not delivered their newest lines yet.";
+  for (const std::string& host : covered.sources->late_hosts) {
+    if (!covered.sources->until) break;
+    add_gap("host " + quoted_value(host) + " has delivered lines up to " +
+            format_rfc3339(*covered.sources->until));
+  }
   for (const source_coverage::holder& h : covered.sources->holding) {
     if (!h.until) continue;
     add_gap("host " + quoted_value(h.host) + " has delivered lines up to " +
