@@ -75,6 +75,7 @@ constexpr json_struct input_peer_json([](auto& f, auto& p) {
   f("refused", p.refused);
   f("error", p.error);
   f("error_s", p.error_ago, in_whole_seconds);
+  f.optional("address", p.address);
 });
 
 constexpr json_struct input_status_json([](auto& f, auto& i) {

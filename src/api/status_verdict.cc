@@ -227,8 +227,9 @@ bool delivers_elsewhere(const loss::entry& e, const node_report& reporter,
   if (e.code != "sender_rejected") return false;
   const duration recent =
       std::max<duration>(reporter.status->now - e.last, std::chrono::minutes(1));
+  const bool is_by_address = e.values.contains("address");
   const auto has_delivered = [&](const input_peer& p) {
-    return p.from == e.subject && p.last && *p.last < recent;
+    return (is_by_address ? p.address : p.from) == e.subject && p.last && *p.last < recent;
   };
   return std::ranges::any_of(all, [&](const node_report& r) {
     return &r != &reporter && r.status && std::ranges::any_of(r.status->inputs, [&](auto& input) {

@@ -93,7 +93,8 @@ std::unique_ptr<listener> tls_listener(environment env, std::unique_ptr<listener
                                        tls_terms terms) {
   // Use only half of the CPUs for handshakes, because the event loop also needs one.
   const unsigned at_once = std::max(env.loop.pool_threads(lane::search) / 2, 1U);
-  auto acceptor = std::make_shared<tls_acceptor>(env, std::move(terms), at_once);
+  auto acceptor =
+      std::make_shared<tls_acceptor>(env, std::move(terms), plain->local().port, at_once);
   return std::make_unique<tls_or_plain_listener>(std::move(plain), std::move(acceptor));
 }
 

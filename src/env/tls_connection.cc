@@ -43,6 +43,10 @@ constexpr std::string_view tls_for_lines =
     "this port requires TLS, so nothing was stored. Use tls://, or openssl s_client instead of "
     "nc\n";
 
+constexpr std::string_view left_during_handshake =
+    "the client disconnected during the TLS handshake, possibly because it does not trust this "
+    "node's certificate";
+
 std::string_view words_for(std::string_view begun) {
   if (begun.starts_with("OKL")) return tls_for_sessions;
   for (const char* verb : {"GET", "HEA", "POS", "PUT", "DEL", "OPT", "PAT"}) {
@@ -327,7 +331,11 @@ awaitable<result<>> tls_connection::shake_alone(std::shared_ptr<tls_connection> 
     const error& why = done.error();
     const bool is_refusal = c->acceptor_ && why.code == errc::invalid;
     c->lose(is_refusal ? fail(errc::conflict, "the TLS handshake failed: " + why.what) : why);
-    if (c->acceptor_) c->acceptor_->note_failure(c->below_->remote(), why.what);
+    if (!c->acceptor_) co_return done;
+    c->acceptor_->note_failure(c->below_->remote(), why.what);
+    std::string reason = c->why_->what;
+    if (why.code == errc::closed) reason = left_during_handshake;
+    c->acceptor_->report_failure(c->below_->remote(), std::move(reason), !is_refusal);
     co_return done;
   }
   co_return result<>();
@@ -384,10 +392,14 @@ void tls_connection::established() {
 }
 
 // Resets the connection, because a sender would take a normal close as proof of delivery. As after
-// a failed handshake, reads then fail with `conflict`, so that the port can report the sender.
+// a failed handshake, reads then fail with `conflict`.
 awaitable<void> tls_connection::turn_away(std::shared_ptr<tls_connection> c) {
   c->resets_ = true;
-  c->acceptor_->note_refusal(c->below_->remote(), c->refusal_ == no_tls_here);
+  const bool speaks_tls = c->refusal_ == no_tls_here;
+  const char* const reason = speaks_tls ? "the client uses TLS, but this node has no -tls.cert"
+                                        : "this port requires TLS. Enable TLS in the client";
+  c->acceptor_->note_refusal(c->below_->remote(), speaks_tls);
+  c->acceptor_->report_failure(c->below_->remote(), reason, false);
   (void)c->below_->write_now(c->refusal_);
   (void)c->below_->shutdown_send();
   const boot_time until = c->env_.clock.boot() + rejection_linger;
@@ -401,9 +413,12 @@ awaitable<void> tls_connection::turn_away(std::shared_ptr<tls_connection> c) {
     const auto got = c->below_->read_now(dropped, sizeof dropped);
     there = ready && (got ? *got > 0 : got.error().code == errc::busy);
   }
-  c->lose(fail(errc::conflict, c->refusal_ == no_tls_here
-                                   ? "the client uses TLS, but this node has no -tls.cert"
-                                   : "this port requires TLS. Enable TLS in the client"));
+  c->lose(fail(errc::conflict, reason));
+}
+
+void tls_acceptor::report_failure(const endpoint& client, std::string reason,
+                                  bool abandoned) const {
+  if (terms.on_failure) terms.on_failure({port, client, std::move(reason), abandoned});
 }
 
 void tls_acceptor::note_handshake(const endpoint& client, std::string_view problem) {

@@ -16,15 +16,17 @@ namespace oklog::env {
 
 // Holds the state that all connections of one listener share.
 struct tls_acceptor {
-  tls_acceptor(environment e, tls_terms t, unsigned at_once)
-      : env(e), terms(std::move(t)), turns(at_once) {}
+  tls_acceptor(environment e, tls_terms t, std::uint16_t local_port, unsigned at_once)
+      : env(e), terms(std::move(t)), port(local_port), turns(at_once) {}
 
   void note_handshake(const endpoint& client, std::string_view problem);
   void note_failure(const endpoint& client, std::string_view why);
   void note_refusal(const endpoint& client, bool speaks_tls);
+  void report_failure(const endpoint& client, std::string reason, bool abandoned) const;
 
   environment env;
   tls_terms terms;
+  std::uint16_t port;
   tls_turns turns;
   // These members rate-limit the log messages.
   seldom bad_certificates;

@@ -75,6 +75,7 @@ admission::admission(env::environment env, env::endpoint client, const router& r
       opened_(env.clock.boot()) {}
 
 std::optional<refusal> admission::admit(request& req, const router::match& match, bool http2) {
+  req.port_name = routes_.port_name();
   if (limits_.requires_tls && !req.secure) {
     return http2 || (match.found && match.found->allows_http2) ? needs_tls : needs_https;
   }

@@ -20,6 +20,13 @@ constexpr auto kind_table = std::to_array<kind>({
      "the node rejected {lines} from {sender} ({input}), which had not delivered any lines to it "
      "in the last day: {reason}",
      "If this is one of your senders, correct its settings or its entry in the access file"},
+    {"proxied_client_rejected", rejected, origin::node,
+     "the node rejected {lines} from an unidentified client of the proxy {subject} ({input}): "
+     "{reason}",
+     "Find the client in the proxy's log, and correct its settings if it is one of your senders"},
+    {"tls_handshake_failed", rejected, origin::node,
+     "the node could not establish a connection with {subject} ({input}): {reason}",
+     "If this is one of your clients, correct its TLS settings or the node's certificate"},
     {"pushed_to_store", rejected, origin::node,
      "the node rejected {lines} from {subject}, because it runs only a store",
      "Send logs to a node that runs `oklog ingest` or `oklog ingeststore`"},

@@ -171,6 +171,12 @@ std::string fluent_connection::nonce() const {
 env::awaitable<result<>> fluent_connection::greet() {
   co_await until_kind_known();
   if (shared_.tls_alone && !from_.secure()) {
+    // A failed handshake has already been reported, and a health check sends nothing.
+    char first = 0;
+    const auto n = from_.read_now(&first, 1);
+    if (n ? *n == 0 : n.error().code != errc::busy) {
+      co_return fail(errc::closed, "the connection ended before TLS was established");
+    }
     co_return fail(errc::invalid, "this port requires TLS. Enable TLS in the client");
   }
   const fluent_greeting greeting(shared_.key, nonce());
@@ -198,7 +204,7 @@ env::awaitable<result<>> fluent_connection::greet() {
 
 result<> fluent_connection::admit() {
   const authorizer::sender who{from_.remote().ip, from_.certified_name(), from_.secure(), {}};
-  TRY_LET(admitted_sender found, shared_.to.admit(who, shared_.input));
+  TRY_LET(admitted_sender found, shared_.to.admit(who, shared_.input, who.ip));
   who_.emplace(std::move(found));
   noted_.id() = who_->by.id();
   return {};
@@ -219,7 +225,6 @@ env::awaitable<result<bool>> fluent_connection::read_more() {
     held_.resize(at + (n ? *n : 0));
     if (n && at == 0) begun_ = env_.clock.boot();
     if (n && who_) who_->who.note(*n);
-    if (!n) shared_.to.book().note_failed_read(shared_.input, from_.remote().ip, n.error());
     const bool none = !n && n.error().code == errc::busy;
     const bool any = held_.size() > before;
     if (!n && !none && any) co_return true;  // Keep the bytes that arrived before a reset.

@@ -76,6 +76,7 @@ result<> fluent_port::listen() {
   listener_ = std::move(*listening);
   shared_.input = "fluent :" + std::to_string(listener_->local().port);
   shared_.to.book().note_open(shared_.input);
+  shared_.to.book().name_port(listener_->local().port, shared_.input);
   shared_.places.emplace(env_, "port " + shared_.input, fluent_clients_max,
                          connection_slots::eviction::reset);
   shared_.to.watch(*shared_.places);

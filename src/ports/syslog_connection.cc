@@ -15,6 +15,7 @@ namespace {
 using session::promise;
 
 constexpr std::size_t syslog_read_bytes = std::size_t{256} * 1024;
+constexpr std::size_t syslog_first_bytes_max = 4096;
 // After reading this many bytes from one connection, the port serves the other connections.
 constexpr std::size_t syslog_turn_bytes_max = syslog_read_bytes;
 // Limits the total size of incomplete messages across all connections to a port.
@@ -87,8 +88,20 @@ env::awaitable<result<>> syslog_connection::until_readable() {
   co_return ready;
 }
 
+env::awaitable<result<bool>> syslog_connection::read_first_bytes() {
+  while (true) {
+    CO_TRY(co_await until_readable());
+    first_bytes_.resize(syslog_first_bytes_max);
+    const auto n = from_.read_now(first_bytes_.data(), first_bytes_.size());
+    first_bytes_.resize(n ? *n : 0);
+    if (n || n.error().code != errc::busy) co_return !first_bytes_.empty();
+  }
+}
+
 env::awaitable<result<>> syslog_connection::serve() {
-  CO_TRY(co_await until_readable());
+  // A health check is not a rejected sender, and the listener reports failed TLS handshakes.
+  CO_TRY_LET(const bool has_data, co_await read_first_bytes());
+  if (!has_data) co_return result<>{};
   CO_TRY(admit());
   while (true) {
     if (who_->who.held_back()) {
@@ -113,11 +126,16 @@ env::awaitable<result<>> syslog_connection::serve() {
 result<> syslog_connection::admit() {
   // As with X-Forwarded-For, the address that a proxy reports does not grant any permission.
   const authorizer::sender who{peer_, from_.certified_name(), from_.secure(), {}};
-  TRY_LET(admitted_sender found, shared_.to.admit(who, shared_.input));
-  found.by.ip = from_.remote().ip;
+  TRY_LET(admitted_sender found, shared_.to.admit(who, shared_.input, from_.remote().ip));
   who_.emplace(std::move(found));
   noted_.id() = who_->by.id();
   return {};
+}
+
+result<std::size_t> syslog_connection::read_into_buffer() {
+  std::string& buffer = shared_.buffer;
+  if (first_bytes_.empty()) return from_.read_now(buffer.data(), buffer.size());
+  return std::exchange(first_bytes_, {}).copy(buffer.data(), buffer.size());
 }
 
 // Writes the lines to the ingest log before any co_await, so that cancellation cannot lose them.
@@ -127,10 +145,9 @@ result<syslog_connection::turn> syslog_connection::read_what_is_there() {
   result<> understood;
   shared_.buffer.resize(syslog_read_bytes);
   while (t.bytes < syslog_turn_bytes_max && understood) {
-    const auto n = from_.read_now(shared_.buffer.data(), shared_.buffer.size());
+    const auto n = read_into_buffer();
     t.all = !n && n.error().code == errc::busy;
     t.ended = !t.all && (!n || *n == 0);
-    if (!n) shared_.to.book().note_failed_read(shared_.input, who_->by.ip, n.error());
     if (t.all || t.ended) break;
     const std::string_view bytes(shared_.buffer.data(), *n);
     if (!std::exchange(has_read_, true) && !speaks_our_protocol(bytes)) {

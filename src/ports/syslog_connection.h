@@ -55,7 +55,10 @@ class syslog_connection {
 
   env::awaitable<result<>> until_readable();
   env::awaitable<result<>> serve();
+  // Fills `first_bytes_`, and returns false if the connection ends without any data.
+  env::awaitable<result<bool>> read_first_bytes();
   result<> admit();
+  result<std::size_t> read_into_buffer();
   result<turn> read_what_is_there();
   // If the first bytes belong to another protocol, reports the problem and returns false.
   bool speaks_our_protocol(std::string_view first_bytes);
@@ -78,6 +81,7 @@ class syslog_connection {
   intake::syslog_stream syslog_;                // Used if there is no `cutter_`.
   std::size_t held_ = 0;                        // This connection's share of `shared_.held_bytes`.
   std::string answers_;  // RELP responses to send once the lines are on disk.
+  std::string first_bytes_;  // These were read before the sender was admitted.
   bool has_read_ = false;
   std::string http_refusal_;  // The response for a client that sent an HTTP request.
   bool closing_ = false;      // If true, the connection closes after the pending responses.

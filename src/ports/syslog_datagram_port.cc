@@ -155,12 +155,11 @@ void syslog_datagram_port::ask_for(sender& from) {
   from.asked = now;
   const bool local = from.peer.empty();
   const authorizer::sender who{local ? std::string(loopback) : from.peer, {}, false, {}};
-  auto found = to_.admit(who, input_);
+  std::string client = local && !machine_.empty() ? machine_ : who.ip;
+  if (!from.client.empty()) client = from.client;
+  auto found = to_.admit(who, input_, std::move(client));
   from.refusal = found ? std::string() : found.error().what;
-  if (!found) return;
-  if (local && !machine_.empty()) found->by.ip = machine_;
-  if (!from.client.empty()) found->by.ip = from.client;
-  from.who.emplace(std::move(*found));
+  if (found) from.who.emplace(std::move(*found));
 }
 
 void syslog_datagram_port::keep(sender& from) {

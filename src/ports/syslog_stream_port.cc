@@ -35,6 +35,7 @@ result<> syslog_stream_port::listen() {
   const std::string port = std::to_string(listener_->local().port);
   shared_.input = name_of(at_) + " :" + port;
   shared_.to.book().note_open(shared_.input);
+  shared_.to.book().name_port(listener_->local().port, shared_.input);
   shared_.places.emplace(env_, "port " + shared_.input, syslog_senders_max,
                          connection_slots::eviction::reset);
   shared_.to.watch(*shared_.places);

@@ -58,6 +58,7 @@ constexpr duration losses_every = std::chrono::seconds(1);
 
 env::awaitable<result<>> process::impl::open() {
   CO_TRY(co_await tls_.files().open());
+  tls_.on_failure([this](const env::tls_failure& failure) { note_tls_failure(failure); });
   const auto measure = [this] { return limits_for(env::look_at_memory(env_.fs).total); };
   memory_limits room = co_await env::offload(env_.loop, measure);
   room.stream_memory = std::min(room.stream_memory, config_.stream_memory_max);
@@ -75,6 +76,8 @@ env::awaitable<result<>> process::impl::open() {
     ingester_ =
         std::make_unique<ingester>(in_common_time(), config_.in, registry_, disk_, live_, members_);
     ingester_->guard(authorizer_);
+    ingester_->book().known().set_proxy_check(
+        [this](std::string_view ip) { return authorizer_.is_proxy(ip); });
     authorizer_.audit().write_to(
         [this](const std::string& line) { return ingester_->write_audit(line); });
     CO_TRY(co_await ingester_->open());
@@ -187,6 +190,14 @@ std::vector<api::notice> process::impl::column_notes() const {
   return notes;
 }
 
+void process::impl::note_tls_failure(const env::tls_failure& failure) {
+  if (ingester_) return ingester_->book().note_tls_failure(failure);
+  if (stopping_) return;
+  loss::event e{.subject = failure.client.ip};
+  e.values = {{"input", std::string(api_port_name)}, {"reason", failure.reason}};
+  loss::report(env_, "tls_handshake_failed", std::move(e));
+}
+
 result<> process::impl::listen() {
   auto api = listen_at(disk_.environment(), "-api", config_.api, config_.api_anywhere);
   if (!api) return with_context("-api " + format(config_.api), api.error());
@@ -195,6 +206,8 @@ result<> process::impl::listen() {
   addresses_.emplace_back("api", api_->local());
   addresses_.emplace_back("cluster", gossip_.local());
   if (!ingester_) return {};
+  routes_.set_port_name(api_port_name);
+  ingester_->book().name_port(api_->local().port, api_port_name);
   TRY(ingester_->listen());
   addresses_.emplace_back("fast", ingester_->fast_address());
   addresses_.emplace_back("durable", ingester_->durable_address());
@@ -204,6 +217,8 @@ result<> process::impl::listen() {
     if (!otlp) return with_context("-ingest.otlp " + format(*at), otlp.error());
     otlp_ = tls_.add_tls(std::move(*otlp), env::http2_choice::always);
     addresses_.emplace_back("otlp", otlp_->local());
+    otlp_routes_.set_port_name(otlp_port_name);
+    ingester_->book().name_port(otlp_->local().port, otlp_port_name);
   }
   for (const auto& p : ports_) {
     TRY(p->listen());

@@ -52,6 +52,7 @@ struct input_peer {
   std::uint64_t refused = 0;
   std::string error;  // the last one, and what to do; empty: none
   std::optional<duration> error_ago;
+  std::string address = {};  // The IP address of its last delivery, or empty.
 };
 
 // A port or route that receives lines.

@@ -72,6 +72,15 @@ struct tls_counters {
 // Specifies when a listener chooses HTTP/2 for a client that offers it in the handshake (ALPN).
 enum class http2_choice : std::uint8_t { never, unless_http1_offered, always };
 
+// A connection that ended because its handshake failed, or because only one side wanted TLS.
+struct tls_failure {
+  std::uint16_t port = 0;  // The listener's port.
+  endpoint client;
+  std::string reason;
+  bool abandoned = false;  // True if the client disconnected or fell silent during the handshake.
+};
+using tls_failure_observer = std::function<void(const tls_failure&)>;
+
 // Specifies which connections a listener accepts.
 struct tls_terms {
   // Called for each handshake. If it returns null, there is no certificate and TLS is rejected.
@@ -81,6 +90,7 @@ struct tls_terms {
   // Unless this is `never`, plain HTTP/2 and POST requests are passed on even if `plain_too` is
   // false, and the server must refuse them. OTLP clients show only errors in their own protocol.
   http2_choice http2 = http2_choice::never;
+  tls_failure_observer on_failure = {};  // May be empty.
 };
 
 // Wraps `plain` and distinguishes TLS from plain connections by their first three bytes. The first

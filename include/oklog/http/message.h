@@ -79,6 +79,7 @@ struct request {
   env::endpoint remote;
   bool secure = false;         // it came by TLS
   std::string certified_name;  // that the client's certificate proves; empty: nothing
+  std::string_view port_name;  // Identifies the port that received it (see router::port_name()).
   bool http10 = false;
   access::principal_ptr who = access::anybody();  // never null
 

@@ -102,9 +102,14 @@ class router {
   match find(method m, std::string_view path) const;
   const std::vector<route>& routes() const { return routes_; }
 
+  // The name of the port that serves these routes. `name` must be a constant.
+  void set_port_name(std::string_view name) { port_name_ = name; }
+  std::string_view port_name() const { return port_name_; }
+
  private:
   match find_as_written(method m, std::string_view path) const;
 
+  std::string_view port_name_;
   std::vector<route> routes_;
   std::set<std::string, std::less<>> words_;  // with which paths begin
   std::set<std::string, std::less<>> shared_words_;

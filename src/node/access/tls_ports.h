@@ -48,6 +48,9 @@ class tls_ports final : public env::network {
     return env_.net.resolve_ptr(std::move(ip));
   }
 
+  // Applies to the listeners that are created afterwards.
+  void on_failure(env::tls_failure_observer observer) { terms_.on_failure = std::move(observer); }
+
   tls_files& files() { return files_; }
   // TLS clients are rejected if the node has no certificate.
   bool has_certificate() const { return files_.keys() != nullptr && files_.keys()->own(); }

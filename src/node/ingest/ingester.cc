@@ -225,6 +225,9 @@ result<> ingester::open_ports() {
   for (const promise port : {promise::fast, promise::durable}) {
     book_.note_open(input_name("lines", port));
   }
+  book_.name_port(fast_->local().port, input_name("lines", promise::fast));
+  book_.name_port(durable_->local().port, input_name("lines", promise::durable));
+  if (bulk_) book_.name_port(bulk_->local().port, input_name("lines", promise::replicated));
   accepting_.spawn(accept_senders(*this, *fast_, session::promise::fast, connections_));
   accepting_.spawn(accept_senders(*this, *durable_, session::promise::durable, connections_));
   if (bulk_) {

@@ -94,7 +94,7 @@ void input_stats::forget_old() {
 void input_stats::note(std::string_view input, const sender_id& from, std::uint64_t lines,
                        std::uint64_t bytes) {
   if (lines == 0) return;
-  known_.note_delivery(from);
+  known_.note_delivery(input, from);
   const boot_time now = env_.clock.boot();
   auto& in = of(input);
   peer& p = of(in, from.shown());
@@ -106,6 +106,7 @@ void input_stats::note(std::string_view input, const sender_id& from, std::uint6
   p.lines += lines;
   p.recent.add(lines, now);
   p.last = now;
+  p.address = from.ip;
 }
 
 void input_stats::note_refused(std::string_view input, const sender_id& from, std::string_view why,
@@ -123,9 +124,17 @@ void input_stats::note_refused(std::string_view input, const sender_id& from, st
   p.error_at = p.heard;
 }
 
-void input_stats::note_failed_read(std::string_view input, const std::string& ip,
-                                   const error& why) {
-  if (why.code == errc::conflict) note_refused(input, {ip}, why.what, rejection::connection);
+void input_stats::note_tls_failure(const env::tls_failure& failure) {
+  const auto found = port_names_.find(failure.port);
+  if (found == port_names_.end()) return;
+  const std::string& name = found->second;
+  const sender_id from{failure.client.ip};
+  // A client of an HTTP port may not be a sender, and a health check may abandon its handshake.
+  if (name == api_port_name || name == otlp_port_name) {
+    return known_.note_rejection(name, from, failure.reason, rejection::handshake, 0);
+  }
+  note_refused(name, from, failure.reason,
+               failure.abandoned ? rejection::handshake : rejection::connection);
 }
 
 void input_stats::report(std::string_view code, std::string_view input, const sender_id& from,
@@ -164,7 +173,7 @@ api::input_status input_stats::status_of(const std::string& name, const input& i
     if (now - p.heard >= remembered) continue;
     ++s.senders;
     s.peers.push_back({from, p.lines, p.recent.per_second(now), ago(p.last, now), p.refused,
-                       p.error, ago(p.error_at, now)});
+                       p.error, ago(p.error_at, now), p.address});
   }
   const auto since = [](const std::optional<duration>& d) { return d.value_or(duration::max()); };
   std::stable_sort(s.peers.begin(), s.peers.end(), [&](const auto& a, const auto& b) {

@@ -17,9 +17,14 @@
 #include "oklog/base/fill_in.h"
 #include "oklog/base/metrics.h"
 #include "oklog/env/env.h"
+#include "oklog/env/tls.h"
 #include "oklog/ingest/line_source.h"
 
 namespace oklog::node {
+
+// The names of the HTTP ports, which are not inputs themselves.
+inline constexpr std::string_view api_port_name = "API port";
+inline constexpr std::string_view otlp_port_name = "OTLP port";
 
 // Measures a rate over the last minute, using ten-second buckets.
 class recent_rate {
@@ -57,8 +62,10 @@ class input_stats {
   // If `lines` is 0, their number is unknown and the rejection counts once.
   void note_refused(std::string_view input, const sender_id& from, std::string_view why,
                     rejection how = rejection::whole, std::uint64_t lines = 0);
-  // Counts a rejection if a read from `ip` has failed because of TLS.
-  void note_failed_read(std::string_view input, const std::string& ip, const error& why);
+  // Sets the name under which note_tls_failure() reports a TCP port. This is the name of its input,
+  // unless it is an HTTP port.
+  void name_port(std::uint16_t number, std::string_view name) { port_names_[number] = name; }
+  void note_tls_failure(const env::tls_failure& failure);
   // Reports something that happened to a sender's lines. `code` is a kind in the loss log.
   void report(std::string_view code, std::string_view input, const sender_id& from,
               std::uint64_t lines, named_values values = {});
@@ -80,6 +87,7 @@ class input_stats {
     std::string error;          // The most recent error, or empty.
     std::optional<boot_time> error_at;
     std::optional<boot_time> last;  // When lines last arrived.
+    std::string address;            // Where they came from.
     boot_time heard{};
     recent_rate recent;
   };
@@ -104,6 +112,7 @@ class input_stats {
   metrics_registry& registry_;
   known_senders known_;
   std::map<std::string, input, std::less<>> inputs_;
+  std::map<std::uint16_t, std::string> port_names_;
   std::size_t peers_ = 0;
   boot_time cleaned_{};
 };

@@ -1,6 +1,7 @@
 #include "node/ingest/known_senders.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "oklog/access/token.h"
@@ -8,12 +9,14 @@
 #include "oklog/base/json_fields.h"
 #include "oklog/loss/kinds.h"
 #include "oklog/loss/report.h"
+#include "oklog/query/terminal.h"
 
 namespace oklog::node {
 namespace {
 
 constexpr const char* senders_name = "senders.json";
-constexpr std::uint64_t senders_bytes_max = std::uint64_t{4} * 1024 * 1024;
+constexpr std::uint64_t senders_bytes_max = std::uint64_t{8} * 1024 * 1024;
+constexpr std::size_t machine_name_bytes_max = 100;
 constexpr duration save_new_senders_every = std::chrono::seconds(10);
 constexpr duration save_senders_every = std::chrono::hours(1);
 constexpr std::string_view known_sender_rejected = "sender_rejected";
@@ -24,9 +27,24 @@ constexpr json_struct known_sender_json([](auto& f, auto& s) {
   f.optional("topic", s.topic);
   f("delivered", s.delivered);
 });
-constexpr json_struct known_senders_json([](auto& f, auto& all) {
-  f("senders", all, known_sender_json);
+constexpr json_struct known_machine_json([](auto& f, auto& m) {
+  f.optional("name", m.name);
+  f.optional("topic", m.topic);
+  f("delivered", m.delivered);
+  f("ports", m.ports);
 });
+constexpr json_struct known_senders_json([](auto& f, auto& all) {
+  f("senders", std::get<0>(all), known_sender_json);
+  f.added("machines", std::get<1>(all), known_machine_json);
+});
+
+bool is_tls_failure(rejection kind) {
+  return kind == rejection::connection || kind == rejection::handshake;
+}
+
+std::string_view port_of(std::string_view input, const sender_id& from) {
+  return from.port.empty() ? input : from.port;
+}
 
 }  // namespace
 
@@ -42,10 +60,15 @@ env::awaitable<void> known_senders::open(std::string directory) {
   const std::string path = directory_ + "/" + senders_name;
   const auto read = [&] { return env::read_file(env_.fs, path, senders_bytes_max); };
   const auto text = co_await env::offload(env_.loop, read);
-  if (text ? known_senders_json.read(parse_json(*text), senders_)
-           : text.error().code == errc::not_found) {
-    co_return;
+  auto lists = std::tie(senders_, machines_);
+  const bool is_valid = text && known_senders_json.read(parse_json(*text), lists);
+  if (machines_.empty()) {  // Older versions saved only the last address of each sender.
+    for (const auto& [key, s] : senders_) {
+      machine& m = machines_[s.ip];
+      m.delivered = std::max(m.delivered, s.delivered);
+    }
   }
+  if (is_valid || (!text && text.error().code == errc::not_found)) co_return;
   env_.log.warn("cannot read the list of recent senders, so they count as new", {{"path", path}});
 }
 
@@ -53,8 +76,9 @@ env::awaitable<void> known_senders::save_if_due() {
   const boot_time now = env_.clock.boot();
   const duration pause = has_new_ ? save_new_senders_every : save_senders_every;
   if (!changed_ || saving_ || (!stopped_ && saved_at_ && now - *saved_at_ < pause)) co_return;
-  std::erase_if(senders_, [this](const auto& one) { return has_expired(one.second); });
-  const std::string text = json_text(known_senders_json.write(senders_)) + "\n";
+  forget_expired();
+  const std::string text =
+      json_text(known_senders_json.write(std::tie(senders_, machines_))) + "\n";
   changed_ = has_new_ = false;
   saved_at_ = now;
   saving_ = true;
@@ -66,11 +90,25 @@ env::awaitable<void> known_senders::save_if_due() {
   env_.log.warn("cannot save the list of recent senders", {{"err", written.error().what}});
 }
 
+bool known_senders::is_being_rejected(wall_time last_rejection) const {
+  return env_.clock.now() - last_rejection <= loss::find_kind(known_sender_rejected)->ends_after;
+}
+
 // A sender stays known while its rejections continue, so that its problem outlasts a weekend.
-bool known_senders::has_expired(const sender& s) const {
-  const wall_time now = env_.clock.now();
-  return now - s.delivered > remembered &&
-         now - s.rejected > loss::find_kind(known_sender_rejected)->ends_after;
+bool known_senders::has_expired(wall_time delivered, wall_time rejected) const {
+  return env_.clock.now() - delivered > remembered && !is_being_rejected(rejected);
+}
+
+void known_senders::forget_expired() {
+  const auto is_expired = [this](const auto& one) {
+    return has_expired(one.second.delivered, one.second.rejected);
+  };
+  std::erase_if(senders_, is_expired);
+  std::erase_if(machines_, is_expired);
+  for (auto& one : machines_) {
+    machine& m = one.second;
+    std::erase_if(m.ports, [&](const auto& port) { return has_expired(port.second, m.rejected); });
+  }
 }
 
 void known_senders::end_rejections(const std::string& key, sender& s) {
@@ -78,7 +116,31 @@ void known_senders::end_rejections(const std::string& key, sender& s) {
   loss::report_end(env_, known_sender_rejected, key);
 }
 
-void known_senders::note_delivery(const sender_id& from) {
+void known_senders::note_machine(std::string_view port, const sender_id& from) {
+  if (machines_.size() >= machines_max && !machines_.contains(from.ip)) return;
+  machine& m = machines_[from.ip];
+  const std::string name = excerpt(from.shown(), machine_name_bytes_max);
+  if (m.ports.empty()) std::tie(m.name, m.topic) = std::tie(name, from.topic);
+  if (m.name != name) m.name.clear();
+  if (m.topic != from.topic) m.topic.clear();
+  m.delivered = env_.clock.now();
+  auto used = m.ports.find(port);
+  if (used == m.ports.end()) {
+    used = m.ports.emplace(port, m.delivered).first;
+    has_new_ = true;
+  }
+  used->second = m.delivered;
+  m.rejected = {};
+  if (!std::exchange(m.reported, false)) return;
+  // A sender without a name has the same subject, but only its own delivery ends its problem.
+  const auto unnamed = senders_.find(from.ip);
+  if (unnamed == senders_.end() || !is_being_rejected(unnamed->second.rejected)) {
+    loss::report_end(env_, known_sender_rejected, from.ip);
+  }
+}
+
+void known_senders::note_delivery(std::string_view input, const sender_id& from) {
+  note_machine(port_of(input, from), from);
   const bool named = !from.proof.name.empty();
   changed_ = true;
   // A name that is new at an address usually means that the sender there has been given a token.
@@ -96,7 +158,7 @@ void known_senders::note_delivery(const sender_id& from) {
   if (is_new) s.topic = from.topic;
   if (s.topic != from.topic) s.topic.clear();
   s.delivered = env_.clock.now();
-  s.since_start = true;
+  s.since_start = env_.clock.boot();
   end_rejections(at->first, s);
 }
 
@@ -117,21 +179,63 @@ known_senders::sender_map::iterator known_senders::find(const sender_id& from, r
   return is_other ? senders_.end() : found;
 }
 
+// Returns null unless the rejection counts against an address that has delivered recently.
+known_senders::machine* known_senders::find_machine(std::string_view port, const sender_id& from,
+                                                    rejection kind) {
+  const auto found = machines_.find(from.ip);
+  if (found == machines_.end() || kind == rejection::partial) return nullptr;
+  machine& m = found->second;
+  if (has_expired(m.delivered, m.rejected)) return nullptr;
+  if (!is_tls_failure(kind) || m.ports.empty()) return &m;
+  const auto used = m.ports.find(port);
+  return used != m.ports.end() && !has_expired(used->second, m.rejected) ? &m : nullptr;
+}
+
 void known_senders::note_rejection(std::string_view input, const sender_id& from,
                                    std::string_view why, rejection how, std::uint64_t lines) {
   if (stopped_ || how == rejection::unreported) return;
-  const auto found = find(from, how);
-  const bool is_known = found != senders_.end() && !has_expired(found->second);
-  loss::event e{.subject = is_known ? found->first : from.key(),
-                .lines = lines,
-                .topic = is_known ? found->second.topic : from.topic};
-  e.values = {{"sender", e.subject == from.ip ? from.ip : e.subject + " at " + from.ip},
-              {"input", std::string(input)},
-              {"reason", std::string(why)}};
-  loss::report(env_, is_known ? known_sender_rejected : "stranger_rejected", std::move(e));
-  if (!is_known) return;
-  found->second.rejected = env_.clock.now();
-  if (how == rejection::partial) end_rejections(found->first, found->second);
+  const bool is_proxy = is_proxy_ && is_proxy_(from.ip);
+  machine* const host = is_proxy ? nullptr : find_machine(port_of(input, from), from, how);
+  if (host != nullptr) {
+    if (!is_being_rejected(host->rejected)) host->rejected_since = env_.clock.boot();
+    host->rejected = env_.clock.now();
+  }
+  const auto found = how == rejection::handshake ? senders_.end() : find(from, how);
+  sender* known = found != senders_.end() ? &found->second : nullptr;
+  if (known != nullptr && has_expired(known->delivered, known->rejected)) known = nullptr;
+  // Machines that share a token must not hide the one whose requests all fail.
+  if (known != nullptr && host != nullptr && known->since_start > host->rejected_since) {
+    known = nullptr;
+  }
+
+  loss::event e{.subject = from.key(), .lines = lines, .topic = from.topic};
+  std::string name = from.proof.name;
+  if (known != nullptr) {
+    e.subject = name = found->first;
+    e.topic = known->topic;
+  } else if (host != nullptr) {
+    e.subject = from.ip;
+    e.topic = host->topic;
+    e.lasted = env_.clock.boot() - host->rejected_since;
+    e.values.emplace("address", from.ip);
+    if (name.empty()) name = host->name;
+    host->reported = true;
+  }
+  e.values.emplace("sender", name.empty() || name == from.ip ? from.ip : name + " at " + from.ip);
+  e.values.emplace("input", input);
+  e.values.emplace("reason", why);
+  if (known != nullptr || host != nullptr) {
+    loss::report(env_, known_sender_rejected, std::move(e));
+  } else if (is_tls_failure(how)) {
+    loss::report(env_, "tls_handshake_failed", std::move(e));
+  } else if (is_proxy && name.empty()) {
+    loss::report(env_, "proxied_client_rejected", std::move(e));
+  } else {
+    loss::report(env_, "stranger_rejected", std::move(e));
+  }
+  if (known == nullptr) return;
+  known->rejected = env_.clock.now();
+  if (how == rejection::partial) end_rejections(found->first, *known);
 }
 
 }  // namespace oklog::node

@@ -133,7 +133,7 @@ env::awaitable<result<>> wait_for_more(ingester& in, env::stream& from) {
 
 // What a connection begins with says what it is. It is read also while nothing is taken in: a
 // session is told so, and may leave.
-env::awaitable<read_turn> read_beginning(ingester& in, env::stream& from, promise port) {
+env::awaitable<read_turn> read_beginning(ingester& in, env::stream& from) {
   read_turn turn;
   while (true) {
     auto wait = wait_for_more(in, from);
@@ -142,9 +142,6 @@ env::awaitable<read_turn> read_beginning(ingester& in, env::stream& from, promis
     std::string& buffer = in.read_buffer();
     const auto n = from.read_now(buffer.data(), beginning_bytes_max);
     if (!n && n.error().code == errc::busy) continue;
-    if (!n) {
-      in.book().note_failed_read(in.input_name(lines_input, port), from.remote().ip, n.error());
-    }
     turn.ended = !n || *n == 0;
     turn.broken = !n;
     if (turn.ended) co_return turn;
@@ -259,7 +256,7 @@ bool may_write_here(const ingester& in, const line_sender& who) {
 
 // True: the close in order is the acknowledgement.
 env::awaitable<bool> serve_lines(ingester& in, env::stream& from, promise port) {
-  read_turn first = co_await read_beginning(in, from, port);
+  read_turn first = co_await read_beginning(in, from);
   if (first.session) {
     auto serving = serve_session(in, from, port, std::move(first.begun));
     const bool answered = co_await std::move(serving);

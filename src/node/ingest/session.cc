@@ -75,7 +75,9 @@ class session_sender {
 session_sender::session_sender(ingester& in, const env::stream& peer, session::promise port)
     : in_(in),
       peer_(peer),
-      noted_(in.book(), in.input_name("oklog forward", port), {peer.remote().ip}) {}
+      noted_(in.book(), in.input_name("oklog forward", port), {peer.remote().ip}) {
+  noted_.id().port = in.input_name("lines", port);
+}
 
 // Identifies the sender by its host label, because many machines may share a token or an address.
 void session_sender::name_by(const labels_ptr& labels) {

@@ -169,6 +169,7 @@ push_source inlet::source_of(const http::request& r, std::string input) const {
   const std::string token = access::token_of(r.header("Authorization").value_or("")).value_or("");
   push_source by{std::move(input), r.who->name, authorizer_.ip_of(r), {}};
   by.proof = credential_of(&*r.who, token);
+  by.port = r.port_name;
   return by;
 }
 
@@ -201,8 +202,9 @@ std::variant<push_source, inlet::refusal> inlet::admit(const http::request& r,
   return by;
 }
 
-result<admitted_sender> inlet::admit(const authorizer::sender& from, std::string input) {
-  push_source by{std::move(input), {}, from.ip, {}};
+result<admitted_sender> inlet::admit(const authorizer::sender& from, std::string input,
+                                     std::string client) {
+  push_source by{std::move(input), {}, std::move(client), {}};
   const auto found = authorizer_.admit(from);
   if (const auto* no = std::get_if<http::refusal>(&found)) {
     const std::string_view why = no->status == 401 ? no_way_in : no->sentence;

@@ -65,7 +65,8 @@ struct push_source {
   std::string topic;
   std::optional<topic_template> topics = {};  // See delivery_terms for `topic` and `topics`.
   credential proof = {};
-  sender_id id() const { return {ip, proof, name, topics ? "" : topic}; }
+  std::string port = {};  // See sender_id.
+  sender_id id() const { return {ip, proof, name, topics ? "" : topic, port}; }
 };
 
 // A sender that is connected to a port and has permission to write.
@@ -102,8 +103,10 @@ class inlet final : public api::intake_service {
 
   // --- Ports
   // Checks that a port's sender may write, and chooses its topic. Fails with `conflict` and a
-  // message for the sender, which is also recorded in the input statistics.
-  result<admitted_sender> admit(const authorizer::sender& from, std::string input);
+  // message for the sender, which is also recorded in the input statistics. `client` is the
+  // sender's address, which differs from `from.ip` behind a proxy.
+  result<admitted_sender> admit(const authorizer::sender& from, std::string input,
+                                std::string client);
   // Returns the settings for one delivery. They include the current time, so use them immediately.
   intake::delivery_terms terms_of(const push_source& by, const line_sender& who);
   // Waits until the log has free space and labels can be stored. May fail with `cancelled`.
