@@ -18,6 +18,7 @@
 
 #include "input/journal/journal_access.h"
 #include "input/journal/journal_files.h"
+#include "input/journal/journal_hash.h"
 #include "input/journal/journal_input.h"
 #include "input/journal/journal_library.h"
 #include "input/journal/journal_parts.h"
@@ -63,6 +64,7 @@ class journal_thread final : public journal_source {
   bool reads(boot_filter which) const { return rows_.size() == 1 && boots_ == which; }
   result<bool> read_some(journal_files& files);
   result<bool> read_row(journal_files& files, row& r);
+  result<> read_whole_entry(journal_files& files);
   result<> place(journal_files& files, row& r);
   result<> begin(journal_files& files, row& r);
   void take(row& r);
@@ -97,6 +99,7 @@ class journal_thread final : public journal_source {
   boot_time passed_due_{};
   boot_time reached_due_{};
   boot_time count_due_{};
+  boot_time next_fields_wait_{};
   std::atomic<std::uint64_t> waiting_ = 0;  // The number of unread entries. Shared with the loop.
   env::reader_thread<journal_event> thread_;
 };
@@ -117,6 +120,10 @@ constexpr duration note_passed_every = std::chrono::minutes(1);
 constexpr duration count_waiting_every = std::chrono::seconds(5);
 constexpr duration trouble_every = std::chrono::minutes(1);
 constexpr duration recent = std::chrono::hours(24);  // How far back `start: auto` begins.
+// How long an entry may lack fields before it is accepted as it is.
+constexpr duration entry_fields_wait_max = std::chrono::seconds(5);
+constexpr duration entry_fields_wait_every = std::chrono::minutes(1);
+constexpr duration entry_fields_pause = std::chrono::milliseconds(20);
 // An entry is skipped after reading it has failed this many times. Each further failure skips the
 // entries of a longer time range.
 constexpr unsigned damaged_max = 3;
@@ -351,7 +358,8 @@ result<bool> journal_thread::read_row(journal_files& files, row& r) {
       return true;
     }
     if (!found) return false;
-    TRY(files.read(entry_));
+    TRY(read_whole_entry(files));
+    if (thread_.stopping()) return true;
     const std::string_view machine = entry_.find("_MACHINE_ID");
     if (!place_.empty() && !machine.empty() && machine != r.machine) {
       // This machine appeared after the list was made, and needs its own cursor.
@@ -365,6 +373,24 @@ result<bool> journal_thread::read_row(journal_files& files, row& r) {
     ++n;
   }
   return true;
+}
+
+// The journal's writer publishes an entry before it has linked the entry's fields, and libsystemd
+// silently omits a field that is half linked. The checksum in the cursor reveals this. It also
+// differs if a field is damaged, so the thread does not wait again soon after it waited in vain.
+result<> journal_thread::read_whole_entry(journal_files& files) {
+  TRY(files.read(entry_));
+  const auto checksum = parse_number<std::uint64_t>(cursor_part(entry_.cursor, "x="), 16);
+  if (!checksum || matches_journal_checksum(entry_, *checksum)) return {};
+  const boot_time begun = env_.clock.boot();
+  if (begun < next_fields_wait_) return files.read(entry_);
+  while (env_.clock.boot() - begun < entry_fields_wait_max && !thread_.stopping()) {
+    thread_.wait(-1, entry_fields_pause);
+    TRY(files.read(entry_));
+    if (matches_journal_checksum(entry_, *checksum)) return {};
+  }
+  next_fields_wait_ = env_.clock.boot() + entry_fields_wait_every;
+  return {};
 }
 
 void journal_thread::take(row& r) {

@@ -103,6 +103,37 @@ class JournalTest(oklog.Case):
         self.assertEqual(sorted(self.texts()), sorted(e["MESSAGE"].decode() for e in truth))
         self.assertNotIn("missing", self.log())
 
+    def set_entry_count(self, name, field, count):
+        """Sets the number of entries in the data object of a field, and returns the previous number."""
+        with open(self.path(name), "r+b") as f:
+            data = f.read()
+            is_compact = data[12] & 16
+            at = data.index(field) - (16 if is_compact else 8)
+            f.seek(at)
+            f.write(count.to_bytes(8, "little"))
+        return int.from_bytes(data[at:at + 8], "little")
+
+    def test_an_entry_is_not_stored_while_the_writer_is_still_linking_its_fields(self):
+        """Imitates a writer that is interrupted after it has published an entry, before it has counted the entry in
+        the message's data object."""
+        self.write("system", ["first", "second"])
+        self.assertEqual(self.set_entry_count("system", b"MESSAGE=second", 0), 1)
+        self.assertEqual([e["MESSAGE"] for e in journald.read(self.journal)], [b"first", b""])
+        _, api = self.forwarder("-journal.fields", "none")
+        oklog.until(lambda: [i for i in json.loads(oklog.run("status", "-agent", api, "-json").stdout).get("inputs", [])
+                             if i["lines"]], "the first entry")
+        self.set_entry_count("system", b"MESSAGE=second", 1)
+        self.wait_for(2)
+        self.assertEqual(self.texts(), ["first", "second"])
+
+    def test_entries_whose_checksum_cannot_match_are_read_without_waiting_for_each(self):
+        repeated = [("TAG", "a"), ("TAG", "a"), ("TAG", "b"), ("TAG", "b")]
+        journald.append(self.path("system"),
+                        [journald.entry(self.usec + i, *repeated, MESSAGE=f"entry {i}") for i in range(200)])
+        self.forwarder("-journal.fields", "none")
+        self.wait_for(200)
+        self.assertEqual(self.texts(), [f"entry {i}" for i in range(200)])
+
     def test_a_message_is_stored_byte_for_byte(self):
         messages = [b"plain", "käse".encode(), b"nul \0 and \xff\xfe", b"  space  ", b"{\"a\": 1}", b"\x1b[31mred\x1b[0m",
                     b"x" * 300000, b"tab\tand\rreturn"]

@@ -34,6 +34,8 @@ export const noticesZh: Record<string, string> = {
   labels_cut: "来自 {sender}（{input}）的日志标签过多或过长，以下标签已被丢弃或截短，无法用于查询：{labels}。请减少标签，或把这些值写入日志行",
   sender_rejected: "节点拒绝了来自 {sender}（{input}）的日志（{lines}）：{reason}。请尽快排除原因，因为许多发送方会丢弃被拒绝的日志",
   stranger_rejected: "节点拒绝了来自 {sender}（{input}）的日志（{lines}），该发送方在此前一天内没有向它成功发送过日志：{reason}。如果这是你的发送方，请更正它的设置或它在访问文件中的条目",
+  proxied_client_rejected: "节点拒绝了来自代理 {subject} 的某个身份不明的客户端（{input}）的日志（{lines}）：{reason}。请在代理的日志中查找该客户端；如果它是你的发送方，请修正其设置",
+  tls_handshake_failed: "节点无法与 {subject}（{input}）建立连接：{reason}。如果这是你的客户端，请修正其 TLS 设置或节点的证书",
   pushed_to_store: "节点拒绝了来自 {subject} 的日志（{lines}），因为它只是存储节点。请把日志发送到运行 `oklog ingest` 或 `oklog ingeststore` 的节点",
   sender_limited: "发送方 {subject} 超出了速率限制，节点正在对它限速。请减少发送量，或在访问文件中提高它的限额",
   timestamps_replaced: "来自 {sender}（{input}）的日志（{lines}）的时间戳过旧或超前五分钟以上，节点已将其替换为到达时间。请检查发送方的时钟和时区，以及保留期",
