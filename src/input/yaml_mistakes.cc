@@ -54,6 +54,13 @@ bool follows_value(std::string_view lines, std::size_t indent, bool in_flow) {
   return (in_flow && has_key) || lines.size() - line.size() < indent;
 }
 
+// Returns true if the line feed at `at` looks as if a program had put it into a quoted value,
+// either to wrap a long line or as the blank line that stands for a line break.
+bool is_generated_break(std::string_view file, std::size_t at) {
+  const std::string_view line = trim_right(file.substr(0, at).substr(yaml_line_start(file, at)));
+  return (line.empty() || line.size() >= yaml_wrapped_line_min) && is_one_of(file, at + 1, " ");
+}
+
 // Returns true if the backslash at `at` is probably part of a regular expression or a Windows path.
 bool is_accidental_escape(std::string_view file, std::size_t at) {
   if (is_one_of(file, at + 1, "bN_")) return true;  // yaml-cpp turns \N and \_ into invalid UTF-8.
@@ -72,6 +79,7 @@ std::optional<yaml_finding> check_quoted(std::string_view file, std::size_t begi
   for (std::size_t at = begin + 1; at < file.size(); ++at) {
     if (file[at] == '\n') {
       if (!indent) indent = continuation_indent(file, begin);
+      if (in_flow && is_generated_break(file, at)) continue;
       if (follows_value(file.substr(at + 1), *indent, in_flow)) return unclosed();
     } else if (file[at] == '\\' && quote == '"') {
       if (!escape && is_accidental_escape(file, at)) escape = {at, backslash_advice};

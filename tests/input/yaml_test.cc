@@ -117,6 +117,15 @@ TEST_CASE("yaml: a mistake is reported with its line number and its cause", "[in
   CHECK_THAT(yaml_complaint(text), Catch::StartsWith(start));
 }
 
+TEST_CASE("yaml: a program may wrap a quoted value in brackets before any word", "[input]") {
+  const std::string start =
+      "mask: [a, 'login failed for the customer account with the one-time password or";
+  for (const char* rest : {"\n    code: 1']\n", "\n    {code: 1']\n", "\n\n    code: 1']\n"}) {
+    CHECK(yaml_complaint(start + rest) == "none");
+  }
+  CHECK_THAT(yaml_complaint(start + ",\n    code: 'x']\n"), Catch::Contains("is not closed"));
+}
+
 TEST_CASE("yaml: a syntax error suggests quotes, or names the bracket that is open", "[input]") {
   for (const char* value : {"*.log", "[*.log]", "@here", "%d", "[ERROR] disk", "> 5", "& b"}) {
     CHECK_THAT(yaml_complaint("a: 1\nq: "s + value + "\n"),
