@@ -67,9 +67,14 @@ env::awaitable<int> import_all(env::environment e, node::forwarder& forwarder,
   const auto progress = [&] { return import_progress(data.status().front(), segments); };
   auto sending = with_progress(e.loop, forwarder.run(), progress);
   const int code = co_await std::move(sending);
-  if (code == exit_done) std::printf("%s\n", data.outcome().c_str());
+  if (code == exit_done) {
+    std::printf("%s\n", data.outcome().c_str());
+    std::fflush(stdout);
+    const result<> complete = data.check_complete();
+    co_return complete ? exit_done : say("import", printable(complete.error().what), exit_failed);
+  }
   const std::string why = forwarder.why_rejected();
-  if (code == exit_done || why.empty()) co_return code;
+  if (why.empty()) co_return code;
   co_return say("import", "no ingester accepted the lines: " + why, exit_failed);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "oklog/base/text.h"
@@ -39,6 +40,11 @@ std::optional<go_record> read_go_record(std::string_view line, bool has_topics) 
   r.topic = take_until(r.text, ' ');
   if (!valid_topic(r.topic)) return std::nullopt;
   return r;
+}
+
+// Returns true for the beginning of an ID, which a crash can leave at the end of a segment.
+bool is_torn_go_record(std::string_view line) {
+  return line.size() <= ulid::text_size + 1 && std::ranges::all_of(trim(line), is_alphanumeric);
 }
 
 // Detects data from a version of OK Log that supports topics but used only the default topic.
@@ -86,9 +92,13 @@ result<> find_below(env::filesystem& fs, const std::string& directory, unsigned 
                                     ". Stop it, then run this command again");
       }
     }
-    if (e.kind == env::file_kind::directory && depth < go_directories_deep_max) {
+    if (e.kind == env::file_kind::directory) {
+      if (depth == go_directories_deep_max) {
+        return fail(errc::invalid, path + " is more than " + std::to_string(depth) +
+                                       " levels deep. Specify a directory that is closer to it");
+      }
       TRY(find_below(fs, path, depth + 1, to));
-    } else if (e.kind == env::file_kind::regular && is_go_segment(e.name)) {
+    } else if (is_go_segment(e.name)) {
       to.push_back(path);
     }
   }
@@ -126,6 +136,19 @@ class go_data final : public go_data_input {
     return out;
   }
 
+  result<> check_complete() const override {
+    if (unreadable_files_.empty()) return {};
+    const std::size_t others = unreadable_files_.size() - 1;
+    return fail(
+        errc::corruption,
+        "the import is incomplete, because " + *unreadable_files_.begin() +
+            (others > 0 ? " and " + std::to_string(others) + " more" : "") +
+            (others > 0 ? " have" : " has") +
+            " lines that are not in the original OK Log's format. If the files were "
+            "written by this program, see \"Restoring by copying files\" in "
+            "docs/reference/backups.md. If you used -topics, check that the lines have topics");
+  }
+
  private:
   env::awaitable<result<>> read_file(std::string path, sink& to) {
     std::optional<grep::text_pieces> pieces;
@@ -160,9 +183,11 @@ class go_data final : public go_data_input {
     }
     std::vector<go_record> out;
     while (!lines.empty()) {
-      const auto record = read_go_record(take_until(lines, '\n'), how_.has_topics);
+      const std::string_view line = take_until(lines, '\n');
+      const auto record = read_go_record(line, how_.has_topics);
       if (!record) {
         ++broken_;
+        if (!lines.empty() || !is_torn_go_record(line)) unreadable_files_.insert(status_.name);
       } else if (record->id.ms() < since_ms_) {
         ++old_;
       } else {
@@ -237,6 +262,7 @@ class go_data final : public go_data_input {
   bool looked_ = false;  // True once the first lines have been checked for topics.
   std::uint64_t old_ = 0;
   std::uint64_t broken_ = 0;
+  std::set<std::string> unreadable_files_;
   source_status status_;
 };
 

@@ -68,7 +68,8 @@ result<> check_strange(const std::string& path, const std::vector<env::dir_entry
   if (ours) {
     return refuse(
         path,
-        "contains segments but no oklog.json. Restore that file, or move the segments elsewhere");
+        "contains segments but no oklog.json. Restore that file, or move the segments elsewhere "
+        "and follow \"Restoring by copying files\" in docs/reference/backups.md");
   }
   if (lock) {
     return refuse(

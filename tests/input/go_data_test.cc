@@ -24,12 +24,14 @@ class old_node {
     how.files = *files;
     const auto data = make_go_data_input(host.env(), std::move(how));
     REQUIRE(world.run(data->run(kept)));
+    complete = data->check_complete();
     return data->outcome();
   }
 
   sim::world world{1};
   sim::host& host;
   memory_sink kept;
+  result<> complete;
 };
 
 TEST_CASE(
@@ -47,6 +49,21 @@ TEST_CASE(
   CHECK(old.kept.texts() == texts{"third", "first", "second, with blanks"});
   CHECK(old.kept.records().front().ms == 9'000);
   CHECK(old.kept.records().back().ms == 6'000);
+  CHECK(old.complete);
+}
+
+TEST_CASE("import: a line in another format makes the import incomplete", "[input]") {
+  for (const std::string& text :
+       {std::string("order 1 paid\n"), "garbage\n" + go_line(5, 1, "kept"),
+        go_line(5, 1, "kept") + std::string(100, '\0')}) {
+    old_node old;
+    old.host.disk().plant_file("/old/a.flushed", go_line(4, 1, "intact"));
+    old.host.disk().plant_file("/old/b.flushed", text);
+    (void)old.import("/old");
+    REQUIRE_FALSE(old.complete);
+    CHECK_THAT(old.complete.error().what, Catch::Contains("/old/b.flushed has lines"));
+    CHECK(old.kept.texts().front() == "intact");
+  }
 }
 
 TEST_CASE(
@@ -80,6 +97,9 @@ TEST_CASE("import: a directory is rejected unless it contains data from the orig
   old.host.disk().plant_file("/ours/a.flushed", "x");
   CHECK(find_go_data(old.host.disk(), "/empty").error().code == errc::not_found);
   CHECK(find_go_data(old.host.disk(), "/ours").error().code == errc::invalid);
+  old.host.disk().plant_file("/deep/a.flushed", "x");
+  old.host.disk().plant_file("/deep/1/2/3/4/5/6/7/8/9/a.flushed", "x");
+  CHECK_FALSE(find_go_data(old.host.disk(), "/deep"));
 }
 
 }  // namespace

@@ -30,6 +30,8 @@ class go_data_input : public input {
  public:
   // Returns a summary of how many records were imported or skipped. Call this after run() ends.
   virtual std::string outcome() const = 0;
+  // Fails if a line could not be read, unless it is only an ID that a crash cut off.
+  virtual result<> check_complete() const = 0;
 };
 std::unique_ptr<go_data_input> make_go_data_input(env::environment env, go_data_options options);
 
