@@ -390,6 +390,8 @@ env::awaitable<result<input::mark>> agent_sink::add(input::stream_number to,
                                                     input::position after) {
   const filtered_pieces changed(how_.filter.get(), pieces);
   pieces = changed.all();
+  if (how_.filter && how_.filter->take_depth_warning())
+    loss::report(env_, "mask_depth_exceeded", {});
   const measure m = measure_pieces(pieces);
   if (m.bytes > add_bytes_max + 1 && pieces.size() > 1) {
     co_return fail(errc::invalid, "too much text in one write to the spool");

@@ -27,6 +27,7 @@ plain_lines::plain_lines(env::environment env, settings how, std::unique_ptr<env
     : env_(env),
       stay_(how.stay),
       input_(std::move(input)),
+      filter_(how.filter),
       box_(std::move(how.prefix), std::move(how.filter)),
       metrics_(metrics),
       news_(env.loop),
@@ -67,6 +68,7 @@ env::awaitable<void> plain_lines::read_input() {
     input_ended_ = !n || *n == 0;
     if (input_ended_) break;
     box_.add(std::string_view(buffer.data(), *n));
+    if (filter_ && filter_->take_depth_warning()) loss::report(env_, "mask_depth_exceeded", {});
     news_.notify();
   }
   end_input(buffer);

@@ -86,6 +86,7 @@ class plain_lines {
   env::environment env_;
   duration stay_;
   std::unique_ptr<env::stream> input_;
+  std::shared_ptr<const text_filter> filter_;
   outbox box_;
   forward_metrics& metrics_;
   env::event news_;  // Signals new input, free space, or a message from the ingester.

@@ -71,6 +71,7 @@ struct syslog_reader::memory {
   delivery* to = nullptr;
   std::string peer;
   std::uint64_t now_ns = 0;
+  std::int64_t node_zone = 0;                                // In seconds east of UTC.
   std::unordered_map<std::uint64_t, std::uint32_t> streams;  // Keyed by the program's hash.
   std::optional<program> last;
 
@@ -92,7 +93,9 @@ std::uint64_t syslog_reader::memory::date(const syslog_message& m, std::uint64_t
     *at -= std::int64_t{*written.zone} * 60;
   } else if (at) {
     if (clocks.size() >= clocks_max) clocks.clear();
-    at = clocks[machine].to_utc(*at, now);
+    const sender_clock::reading found = clocks[machine].to_utc(*at, now, node_zone);
+    if (found.doubtful) to->count_doubtful_date();
+    at = found.utc;
   }
   if (!at || *at <= 0) return 0;
   const auto ns = static_cast<std::uint64_t>(*at) * ns_per_second;
@@ -173,6 +176,7 @@ void syslog_reader::begin(delivery& to, std::string_view peer, wall_time now) {
   m_->peer = peer;
   m_->now_ns =
       static_cast<std::uint64_t>(std::max<std::int64_t>(0, now.time_since_epoch().count()));
+  m_->node_zone = m_->terms.node_zone.offset_at(unix_ms(now) / 1000);
   m_->streams.clear();
   m_->last.reset();
 }

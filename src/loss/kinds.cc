@@ -65,6 +65,16 @@ constexpr auto kind_table = std::to_array<kind>({
      "the node used the arrival time as the timestamp of {lines} from {sender} ({input}), because "
      "the sender's timestamp was invalid, or was an ambiguous date such as 03/04/2026",
      "Send Unix times, or write the year first, as in 2026-12-21T14:03:01Z"},
+    {"timestamps_doubtful", altered, origin::node,
+     "the timestamps of {lines} from {sender} ({input}) may be wrong by hours, because they have "
+     "no time zone and no zone brings them within ten minutes of their arrival",
+     "Correct the sender's clock, or make it send its time zone. To find such lines, search a day "
+     "further back"},
+    {"mask_depth_exceeded", altered, origin::agent,
+     "-mask and -strip-color did not examine all of the text in some lines, because it was nested "
+     "in more than three quoted strings. These lines may contain secrets",
+     "Search for lines with eight backslashes in a row, and erase any that contain secrets. Add a "
+     "mask for the escaped form, or stop wrapping the lines so often"},
     {"lines_split", altered, origin::node,
      "the node split {lines} from {sender} ({input}) that exceeded the length limit, so a search "
      "cannot match text that spans two pieces",

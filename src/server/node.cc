@@ -365,7 +365,11 @@ env::awaitable<result<>> process::impl::start() {
   }
   loops_.spawn(env::every(env_.loop, free_space_every, [this] { return publish_free_space(); }));
   loops_.spawn(env::every(env_.loop, clock_check_every, [this] { return check_clock(); }));
-  loops_.spawn(env::every(env_.loop, losses_every, [this] { return losses_.tick(); }));
+  loops_.spawn(env::every(env_.loop, losses_every, [this] {
+    const auto& filter = config_.in.log.receive.filter;
+    if (filter && filter->take_depth_warning()) loss::report(env_, "mask_depth_exceeded", {});
+    return losses_.tick();
+  }));
   if (config_.in.host_name) {
     loops_.spawn(env::every(env_.loop, host_name_every, [this] { return follow_host_name(); }));
   }

@@ -7,6 +7,7 @@
 #include "node/rights.h"
 #include "node/session_peer.h"
 #include "oklog/api/status_api.h"
+#include "oklog/query/text_masks.h"
 
 namespace oklog::node_test::senders {
 namespace {
@@ -181,6 +182,21 @@ const loss_scenario wrong_clock = on_a_node("timestamps_replaced", 2, [](receivi
 const loss_scenario unclear_date = on_a_node("timestamps_invalid", 1, [](receiving_node& n) {
   REQUIRE(n.start());
   CHECK(n.post("/ingest/lines?time=line", "03/04/2026 14:03:01 s3cr3t\n") == 200);
+});
+
+const loss_scenario unknown_zone = on_a_node("timestamps_doubtful", 1, [](receiving_node& n) {
+  REQUIRE(n.start());
+  const std::string time = format_rfc3339(n.host.env().clock.now() - 20min).substr(0, 19);
+  n.say(syslog_port, "<11>1 " + time + " switch1 bgpd - - - s3cr3t\n");
+});
+
+const loss_scenario deep_secret = on_a_node("mask_depth_exceeded", 0, [](receiving_node& n) {
+  n.config.in.log.receive.filter = make_text_filter({{"token=\"(\\w+)"}}).value();
+  REQUIRE(n.start());
+  std::string line = "token=\"s3cr3t\"";
+  for (int level = 0; level < 4; ++level) line = json_text(json{{"log", line}});
+  CHECK(n.post("/ingest/lines", line + "\n") == 200);
+  n.world.run_for(2s);
 });
 
 const loss_scenario oversized_lines = on_a_node("lines_split", 3, [](receiving_node& n) {

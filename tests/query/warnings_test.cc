@@ -58,6 +58,20 @@ TEST_CASE("warnings: syntax that is searched for as text is reported", "[query]"
              Catch::Contains("\"or\"") && Catch::Contains("'not found OR timeout'"));
 }
 
+TEST_CASE("warnings: a word boundary beside a letter outside ASCII is reported", "[query]") {
+  const auto codes = [](const char* regex, warning_level least = warning_level::probable) {
+    return warning_codes({{"q", regex}, {"regex", "1"}}, least);
+  };
+  for (const char* regex : {R"(\bétat\b)", R"(café\b)", R"(\b(ошибка|сбой))", R"(\<[а-я]+)"}) {
+    CHECK(codes(regex) == "word_boundary");
+  }
+  CHECK(codes(R"(\berror\b)", warning_level::hint).empty());
+  CHECK(codes(R"(\bdisk\b.*ошибка)").empty());
+  CHECK(codes(R"(\b\p{Cyrillic}+)", warning_level::hint) == "word_boundary");
+  expect_warning("word_boundary", "search", {R"(/\bétat\b/)"});
+  expect_warning("word_boundary", "where", {R"(msg~\bétat)"});
+}
+
 TEST_CASE("warnings: a search is also checked in the form in which it is stored", "[query]") {
   const auto stored = [](const char* search) {
     return warning_codes(to_parameters(parse_query({{"search", search}}, wall_time()).value()));

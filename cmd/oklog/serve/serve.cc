@@ -15,6 +15,7 @@
 #include "cmd/oklog/forward/local_flags.h"
 #include "cmd/oklog/log_flags.h"
 #include "cmd/oklog/machine_name.h"
+#include "cmd/oklog/machine_zones.h"
 #include "cmd/oklog/mask_flags.h"
 #include "cmd/oklog/progress.h"
 #include "cmd/oklog/serve/node_bucket_flags.h"
@@ -522,6 +523,8 @@ int serve(const std::vector<std::string>& args, serve_flags& s) {
       stderr_is_terminal() ? &start_log::wrap(log, s.logging.may_be_brief()) : nullptr;
   env::real_world world(std::move(log), node::pool_threads());
   const env::environment env = world.env();
+  for (node::syslog_listen& port : s.config.in.syslog)
+    port.node_zone = *machine_zones(env)->local();
   node::process process(env, s.config);
   std::unique_ptr<node::local_inputs> local;
   if (s.local) {

@@ -111,6 +111,8 @@ class delivery {
   void skip() { ++entries_; }
   // Counts an entry that gets its arrival time because its date is invalid or ambiguous.
   void count_unusable_date() { ++unusable_dates_; }
+  // Counts an entry whose time zone had to be guessed, or whose time no zone explains.
+  void count_doubtful_date() { ++doubtful_dates_; }
   // Records that a label was dropped or shortened because of the limits in labels.h.
   void note_cut_label(std::string_view name);
 
@@ -136,6 +138,7 @@ class delivery {
   // Returns the number of records whose timestamps were out of range and were replaced.
   std::uint64_t redated() const { return redated_; }
   std::uint64_t unusable_dates() const { return unusable_dates_; }
+  std::uint64_t doubtful_dates() const { return doubtful_dates_; }
   // Returns the number of entries that are stored in pieces because they are too long.
   std::uint64_t split() const { return split_; }
   std::uint64_t bytes() const { return bytes_; }
@@ -207,6 +210,7 @@ class delivery {
   std::uint64_t redated_ = 0;
   std::uint64_t split_ = 0;
   std::uint64_t unusable_dates_ = 0;
+  std::uint64_t doubtful_dates_ = 0;
   std::uint64_t first_arrival_ms_;
   bool keeps_fine_times_ = false;
   bool uses_exact_arrival_ = false;

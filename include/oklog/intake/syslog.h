@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "oklog/base/time_zone.h"
 #include "oklog/intake/message_reader.h"
 
 namespace oklog::intake {
@@ -23,6 +24,7 @@ struct syslog_terms {
   bool logplex = false;  // Heroku's HTTPS drains omit the field for structured data.
   syslog_dates dates = syslog_dates::refined;
   std::vector<label> labels;  // These override the labels from a message.
+  time_zone node_zone = {};   // A sender whose zone cannot be inferred may be in this zone.
 };
 
 // Reads the messages of all senders of one port, and remembers their time zones.

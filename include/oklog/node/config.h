@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "oklog/base/time.h"
+#include "oklog/base/time_zone.h"
 #include "oklog/cluster/abilities.h"
 #include "oklog/cluster/packet_guard.h"
 #include "oklog/cluster/rules.h"
@@ -29,6 +30,7 @@ struct syslog_listen {
   syslog_way by = syslog_way::tcp;
   env::endpoint at;  // local: the path of a socket as its IP
   bool gelf = false;
+  time_zone node_zone = {};
 };
 // "udp://0.0.0.0:5514", "unix:///run/oklog/log"
 std::string format(const syslog_listen& l);

@@ -9,13 +9,15 @@
 
 namespace oklog {
 
-// Implementations must be immutable and thread-safe.
+// Implementations must be thread-safe, and must always give the same result for the same text.
 class text_filter {
  public:
   virtual ~text_filter() = default;
   // Returns the text to store, which is `text` itself if nothing changes, or else a view into
   // `room`. The result is never longer than `text` and has no additional line feeds.
   virtual std::string_view apply(std::string_view text, std::string& room) const = 0;
+  // Returns true if apply() has met text that is nested too deeply to examine since the last call.
+  virtual bool take_depth_warning() const { return false; }
 };
 
 // Applies the filter to each line in `lines`. Every line must end in a line feed.

@@ -425,6 +425,7 @@ kept_mark inlet::put(intake::delivery all, const push_source& by, promise as) {
   book().note_cut_labels(by.input, from, all.cut_labels());
   for (const auto& [code, lines] : {std::pair("timestamps_replaced", all.redated()),
                                     std::pair("timestamps_invalid", all.unusable_dates()),
+                                    std::pair("timestamps_doubtful", all.doubtful_dates()),
                                     std::pair("lines_split", all.split())}) {
     if (lines > 0) book().report(code, by.input, from, lines);
   }

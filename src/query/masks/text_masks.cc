@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <span>
 #include <utility>
 
@@ -66,6 +67,12 @@ std::vector<text_edit> strip_commands_in(std::span<const quoted_string> strings,
     }
   }
   return edits;
+}
+
+bool exceeds_depth(std::span<const quoted_string> strings, int level) {
+  return std::ranges::any_of(strings, [level](const quoted_string& s) {
+    return level > quoted_levels_max || exceeds_depth(s.strings, level + 1);
+  });
 }
 
 class mask final : public secret_finder {
@@ -151,6 +158,8 @@ class masking_filter final : public text_filter {
     return text;
   }
 
+  bool take_depth_warning() const override { return depth_exceeded_.exchange(false); }
+
  private:
   // The masks before `first_mask` are known not to match.
   [[gnu::noinline]] std::string_view change(std::string_view text, std::size_t first_mask,
@@ -162,6 +171,7 @@ class masking_filter final : public text_filter {
       text = room;
     }
     std::vector<quoted_string> strings = escaped_strings_in(text);
+    if (exceeds_depth(strings, 1)) depth_exceeded_ = true;
     const auto edit = [&](std::vector<text_edit> edits) {
       if (edits.empty()) return;
       other.clear();
@@ -179,6 +189,7 @@ class masking_filter final : public text_filter {
 
   std::vector<std::unique_ptr<const mask>> masks_;
   bool strip_color_ = false;
+  mutable std::atomic<bool> depth_exceeded_ = false;
 };
 
 }  // namespace

@@ -23,7 +23,7 @@ namespace oklog {
 namespace {
 
 // The web UI translates these messages by their codes (ui/src/words/said_zh.ts).
-constexpr std::array<std::pair<std::string_view, std::string_view>, 21> warning_wordings{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 22> warning_wordings{{
     {"final_break",
      "{text} ends with a line break, so it cannot match the end of a line. In YAML, use >- or |- "
      "instead of > or |"},
@@ -57,6 +57,9 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 21> warning_
      "expression between slashes"},
     {"regex_value",
      "{text} is treated as one literal value. To match a regular expression, use ~ instead of ="},
+    {"word_boundary",
+     "{text} may miss lines, because \\b treats only ASCII letters as parts of a word. To match "
+     "whole words in any language, remove \\b and use -w"},
     {"status_class",
      "{text} is treated as one literal value. To match a range, use comparisons such as "
      "status>=500"},
@@ -89,7 +92,7 @@ struct text_check {
 
 // Only the first check that matches a text is reported.
 std::span<const text_check> text_checks() {
-  static const std::array<text_check, 17> all{{
+  static const std::array<text_check, 19> all{{
       {any_text, warning_level::certain, "final_break", {R"(.[\r\n]$)"}},
       {any_text, warning_level::probable, "inner_break", {R"(.[\r\n])"}},
       {any_text,
@@ -128,6 +131,14 @@ std::span<const text_check> text_checks() {
        "regex_value",
        {R"(^\(?\w+(\|\w+)+\)?$|^\.[*+]|\\[dsw][+*{]|^\^.|^\d\.\.$)"}},
       {field_value, warning_level::probable, "status_class", {R"(^[1-5](xx|XX)$)"}},
+      {other_text,
+       warning_level::probable,
+       "word_boundary",
+       {R"(\\[b<](\(\?[:i]\)?|[(\[])*[^\PL[:ascii:]]|[^\PL[:ascii:]][)\]+*?]*\\[b>])"}},
+      {other_text,
+       warning_level::hint,
+       "word_boundary",
+       {R"(\\[b<>].*([^\PL[:ascii:]]|\\p)|([^\PL[:ascii:]]|\\p).*\\[b<>])"}},
   }};
   return all;
 }

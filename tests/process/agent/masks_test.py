@@ -89,6 +89,17 @@ class Masks(AgentCase):
         self.assertEqual([json.loads(r["line"])["log"] for r in self.records(3)],
                          ['password="***" x=1', "{'password': '***'}", "Authorization: Bearer ***"])
 
+    def test_text_that_is_nested_too_deeply_for_the_masks_is_reported(self):
+        def codes():
+            return [e["code"] for e in json.loads(oklog.run("status", "-store", self.n.api, "-losses", "-json").stdout)["losses"]]
+        self.n = self.node(*oklog.QUICK).start()
+        three_levels = line("a", line("b", line("c", '{"token":"s3cr3t"}')))
+        self.n.forward(three_levels.encode() + b"\n", *FLAGS)
+        self.records(1)
+        self.assertEqual(codes(), [])
+        self.n.forward(line("d", three_levels).encode() + b"\n", *FLAGS)
+        oklog.until(lambda: codes() == ["mask_depth_exceeded"], "the report")
+
     def test_an_agent_masks_escaped_text_and_labels_before_it_sends_them(self):
         self.n = self.node(*oklog.QUICK).start()
         self.agent(*FLAGS, "-label", "token=s3cr3t", "-file", self.append("app.log", line("file") + "\n"), self.n.durable)

@@ -58,6 +58,23 @@ class Syslog(oklog.Case):
         self.assertEqual(record["labels"], {"app": "web", "host": "127.0.0.1", "source": "web"})
         self.assertEqual(n.lines("-c", "-from", "1m", "-where", "level=warn"), b"1\n")
 
+    def test_local_time_is_dated_correctly_if_the_clock_is_off_and_a_doubtful_time_is_reported(self) -> None:
+        def send(host: str, seconds_slow: int) -> None:
+            there = time.strftime("%b %d %H:%M:%S", time.gmtime(time.time() - 5 * 3600 - seconds_slow))
+            oklog.send(n.addresses["syslog-tcp"], f"<30>{there} {host} bgpd: neighbour down\n".encode())
+
+        def losses() -> "list[tuple[str, int]]":
+            listed = json.loads(oklog.run("status", "-store", n.api, "-losses", "-json").stdout)["losses"]
+            return [(entry["code"], entry["lines"]) for entry in listed]
+        n = self.node(*oklog.QUICK, "-ingest.syslog", "tcp://127.0.0.1:0", env={"TZ": "EST5"}).start()
+        send("slow", 120)
+        send("fast", -240)
+        oklog.until(lambda: n.lines("-c", "-from", "5m") == b"2\n", "both lines in the last five minutes")
+        self.assertEqual(losses(), [])
+        send("very-slow", 1500)
+        oklog.until(lambda: n.lines("-c", "-from", "30m") == b"3\n", "the line in the node's time zone")
+        self.assertEqual(losses(), [("timestamps_doubtful", 1)])
+
     def test_messages_without_separators_are_stored_while_the_connection_is_open(self) -> None:
         """Log4j's Syslog appender sends such messages by default."""
         n = self.start()

@@ -5,9 +5,12 @@ export const noticesZh: Record<string, string> = {
   trash_uses_space: "回收区占用 {n} MiB，到 -store.segment-purge 期满后释放；删除 {path} 中的 *.trashed 和 *.released 可立即腾出空间",
   trash_freed_early: "磁盘将满，因此该节点提前清除了回收区中的 {size}（最近一次在 {when}）；其中只有因 -store.segment-retain-size 而删除的分区",
   disk_filling: "按当前速度，{path} 所在磁盘将在 {time}后写满；请腾出空间，或缩短保留期限（`oklog keep`、-store.segment-retain）",
+  disk_full: "{nodes} 的磁盘即将写满，已停止接收新日志。在 {node} 上，{remedy}",
+  disk_full_unsaved: "{nodes} 的磁盘已写满，已停止接收新日志。在 {node} 上，{remedy}。磁盘写满期间请勿重启节点，部分日志可能只存在于内存中",
+  disk_needs_space: "{path} 所在磁盘仅剩 {free}。请腾出空间或扩容磁盘；如果调高过 -disk.reserve，也可以将其调低",
   topic_grew: "自 {since} 起，主题 {topic} 多出 {mb} MB 文本，来自 {hosts}；请停止发送方。如需删除该主题此后的所有日志，请运行 `{command}`",
   topic_largest: "没有主题异常增长；最大的是 {topic}，来自 {hosts}。如需删除其较早的日志，请运行 `{command}`",
-  disk_used_by_others: "{path} 所在磁盘上其他文件占用 {others}，而本节点的日志只占 {own}。请删除部分其他文件、扩容磁盘，或调低 -disk.reserve",
+  disk_used_by_others: "{path} 所在磁盘上其他文件占用 {others}，而本节点的日志只占 {own}。请删除部分其他文件或扩容磁盘；如果调高过 -disk.reserve，也可以将其调低",
   size_limits_reach: "受 -store.segment-retain-size 限制，没有规则的主题只保留到 {since}（{reach}，而非 {time}）",
   size_halved_reach: "一天之内，-store.segment-retain-size 使没有规则的主题的历史减半：只保留到 {since}（{reach}，而非 {time}）。请停止大量写入的发送方，或提高上限；已删除的日志在回收区保留 {trash}，磁盘将满时会提前清除",
   size_cuts_rule: "-store.segment-retain-size 缩短了主题 {topic} 的保留期限：其日志仅自 {since} 起完整（{reach}，而非 {time}）。请提高上限，或少保留一些（`oklog keep`）；已删除的日志在回收区保留 {trash}，磁盘将满时会提前清除",
@@ -20,7 +23,9 @@ export const noticesZh: Record<string, string> = {
   write_failing: "磁盘拒绝写入，节点正在重试；请先修复磁盘再重启节点，因为部分日志可能只在内存中",
   queue_damaged: "接收队列中有 {n} 个文件无法完整读取（名称见节点日志）；请检查文件的属主和权限，并查看 {path}/quarantine，处理完后删除其中的文件",
   segments_missing: "节点停止期间有 {n} 个数据文件消失；请停止节点，将文件放回 {path} 后再启动；如已丢失，请删除 {path}/quarantine/missing-segments",
-  segments_deleted: "其他程序从 {path} 删除了 {n} 个数据文件，本节点停止后将无法读取其中的日志。请停止该程序，并在重启节点前恢复这些文件（`oklog verify` 会列出它们）",
+  segments_deleted: "其他程序从 {path} 删除了 {n} 个数据文件，其中可能有部分日志的唯一副本。请勿重启本节点，它只有在持续运行时才能读取并恢复这些文件。请停止该程序，并确保该目录可写且有剩余空间；详情见节点日志",
+  segments_deleted_replicated: "其他程序从 {path} 删除了 {n} 个数据文件，上次检查时其他存储节点存有这些日志的副本。请停止该程序，并确保该目录可写且有剩余空间，以便本节点恢复这些文件；详情见节点日志",
+  segments_restored: "本节点已恢复被其他程序从 {path} 删除的 {n} 个数据文件，最近一次在 {when}，没有日志丢失。请停止该程序；如需腾出空间，请改用 `oklog keep` 或 `oklog erase`",
   files_quarantined: "{path}/quarantine 中有 {n} 个损坏的文件，内容尚不清楚；正在向其他存储节点查询。不再需要时请删除其中剩余的文件",
   files_unreadable: "节点启动时有 {n} 个数据文件无法读取（名称见节点日志）；请检查文件的属主和权限，或修复磁盘，然后重启节点",
   segments_damaged: "{n} 个数据文件已损坏；其他节点上有副本的会自动替换，仍可读取的部分会保留到期满",
@@ -40,6 +45,8 @@ export const noticesZh: Record<string, string> = {
   sender_limited: "发送方 {subject} 超出了速率限制，节点正在对它限速。请减少发送量，或在访问文件中提高它的限额",
   timestamps_replaced: "来自 {sender}（{input}）的日志（{lines}）的时间戳过旧或超前五分钟以上，节点已将其替换为到达时间。请检查发送方的时钟和时区，以及保留期",
   timestamps_invalid: "由于时间戳无效，或是 03/04/2026 这样有歧义的日期，节点把到达时间用作了来自 {sender}（{input}）的日志（{lines}）的时间戳。请发送 Unix 时间，或把年份写在最前面，例如 2026-12-21T14:03:01Z",
+  timestamps_doubtful: "来自 {sender}（{input}）的日志（{lines}）的时间戳可能相差数小时，因为它们不带时区，而且没有哪个时区能使其与到达时间相差在十分钟以内。请校准发送方的时钟，或让它发送时区。要查找这些日志，请再往前多搜索一天",
+  mask_depth_exceeded: "部分日志中的文本嵌套在三层以上的带引号字符串中，因此 -mask 和 -strip-color 没有检查全部文本。这些日志可能含有机密信息。请搜索含有连续八个反斜杠的日志，并擦除其中含有机密信息的日志。请为转义后的形式添加掩码，或减少日志的包装层数",
   lines_split: "来自 {sender}（{input}）的日志（{lines}）超出长度上限，已被节点拆分，因此搜索无法匹配跨越两段的文本。请缩短日志行，或调高 -ingest.max-line",
   topics_replaced: "节点已达到每小时 {n} 个主题的上限，因此把日志（{lines}）存入了主题 {subject}，而不是新主题。请确认每行的第一个词是主题，并减少主题数量",
   line_cut_off: "由于连接中途断开，节点丢弃了来自 {sender}（{input}）的一条不完整的日志或消息。请使用带确认的协议（例如 `oklog forward` 的协议），以便发送方重发这类日志",
@@ -48,9 +55,11 @@ export const noticesZh: Record<string, string> = {
   audit_dropped: "节点丢弃了审计日志（{lines}）：{reason}。请检查节点的磁盘，并在主题 {subject} 中查找发送大量请求的客户端",
   topics_need_upgrade: "这些节点不能根据标签生成主题，会拒绝此类推送或把它们放入同一个主题；请升级：{nodes}",
   too_few_stores: "日志暂未入库：{alive} 个存储节点可接收副本，需要 {wanted} 个；接收节点会保留收到的日志。请启动缺少的存储节点，或添加新节点（对缺失的节点运行 `oklog forget` 后，或 -store.repair-after 之后，新节点才会计入）。若只想保留单个存储节点，请设置 -store.segment-replication-factor 1",
+  stores_not_accepting: "日志暂未入库：{alive} 个存储节点可接收副本，需要 {wanted} 个，但没有存储节点离线。存储节点在磁盘写满、排空、加入集群期间，以及保存副本失败后的 30 秒内不接收数据；如果持续如此，请查看存储节点的日志",
+  stores_needed: "日志暂未入库：需要 {wanted} 个副本，但集群只有 {n} 个存储节点。请添加存储节点，或调低 -store.segment-replication-factor 后重启所有存储节点",
   queue_stalled: "已有 {time} 没有存储节点从本节点的队列取走日志；这些日志是安全的，也可以搜索。请查看存储节点的日志，并确认它们能连上本节点",
   buffer_time_left: "按当前速度，{id} 的接收空间还能维持 {time}",
-  under_replicated: "{n} 个分区副本不足，最早的始于 {oldest}；请启动缺少的存储节点，或添加新节点",
+  under_replicated: "{n} 个分区副本不足，最早的始于 {oldest}；有足够的存储节点可接收副本后会自动补齐",
   repairing: "{n} 个分区副本不足，最早的始于 {oldest}；副本会自动补齐（离线节点的副本在 -store.repair-after 之后补齐，默认 10 分钟）",
   verifying_replicas: "有存储节点刚刚启动或重新连接，正在校验 {n} 个分区的副本；通常只需几秒，请等校验完成后再停止其他节点",
   factors_differ: "各存储节点设置的副本数不同（{factors}），以最大值为准；请将 -store.segment-replication-factor 设为一致",
@@ -77,10 +86,12 @@ export const noticesZh: Record<string, string> = {
   templates_wait_for_store: "在位于 {api} 的 {id} 得知已启用模板之前，所有存储节点都将自由文本存为纯文本：请升级它，如果它已停止则启动它；如果它不再回来，请运行 `oklog forget {id}`",
   members_suspect: "{n} 个节点未响应；请确认它们正在运行且可以连接",
   member_dead: "{id}（{api}）已离线：请重新启动；仅当其磁盘已彻底损坏时，才运行 {command}",
+  member_needed: "{id}（{api}）已离线，且可能存有部分日志的唯一副本：请重新启动。移除该节点会丢失这些日志，仅当其磁盘已彻底损坏时，才运行 {command}",
   member_kept_lines: "{id}（{api}）在交出全部日志前已停止：请重新启动；仅当其磁盘已彻底损坏时，才运行 {command}",
   member_not_seen: "{id}（{api}）一天以来（或自本节点启动以来）没有消息：请重新启动；仅当其磁盘已彻底损坏时，才运行 {command}",
   member_stopped: "{id}（{api}）已停止：请重新启动；如不再恢复，请运行 {command}，其副本会立即在其他节点上重建",
   member_replaced: "{api} 现在是 {other}，原来是 {id}：如原节点的磁盘已彻底损坏，请运行 {command}",
+  member_duplicated: "由于数据目录被复制，有两个运行中的节点使用 {id} 的 ID。请停止使用复制目录的节点，将其 -store.path（没有存储时为 -ingest.path）中 oklog.json 的 store_id 改为 {new_id}，然后重新启动",
   replacing_copies: "{id} 的副本正在其他存储节点上重建；完成之前它会显示为缺失",
   cannot_replace_copies: "{id} 的副本无法重建：有 {running} 个存储节点在运行，需要 {wanted} 个。请添加存储节点；或以更小的 -store.segment-replication-factor 重启所有存储节点，再运行 {command}",
   only_copy_missing: "已有 {n} 个存储节点离线，{id} 可能存有部分日志的唯一副本：请重新启动；仅当其磁盘已彻底损坏时，才运行 {command}",
@@ -545,6 +556,7 @@ export const warningsZh: Record<string, string> = {
   foreign_syntax: "{text} 被当作要搜索的文字。是否想搜索 {other}？",
   regex_word: "{text} 被当作要搜索的文字。请在备选词之间使用 OR，或把正则表达式写在两个斜杠之间",
   regex_value: "{text} 被当作一个字面值。如需匹配正则表达式，请用 ~ 代替 =",
+  word_boundary: "{text} 可能漏掉日志，因为 \\b 只把 ASCII 字母视为单词的一部分。如需匹配任何语言的完整单词，请去掉 \\b 并使用 -w",
   status_class: "{text} 被当作一个字面值。如需匹配范围，请用 status>=500 之类的比较",
   time: "{text} 不会设置时间范围，而是被当作要搜索的文字",
   no_such_level: "{text} 不是标准日志级别（trace、debug、info、warn、error 或 fatal），因此只匹配级别恰好为此值的日志",
@@ -557,9 +569,11 @@ export const warningsZh: Record<string, string> = {
 };
 
 // Adds the parts that a node puts around a notice's template: who reported it, and how many similar entries there are.
-export function extended(template: string, code: string, { reporter, agent, overflow, more, lines = "" }: Record<string, string>): string {
+export function extended(template: string, code: string, values: Record<string, string>): string {
+  const { reporter, agent, overflow, more, lines = "", remedy_code: remedyCode = "" } = values;
+  const remedy = Object.hasOwn(noticesZh, remedyCode) ? noticesZh[remedyCode]! : "{remedy}";
   const [found, atLeast, n] = /^(?:some|(at least )?([\d,]+)) lines?$/.exec(lines) ?? [];
-  const sentence = overflow ? `${code} 类条目过多，未单独列出的条目涉及{lines}` : template;
+  const sentence = overflow ? `${code} 类条目过多，未单独列出的条目涉及{lines}` : template.replace("{remedy}", remedy);
   return [
     reporter && "{reporter}：",
     agent && !sentence.includes("{agent}") && "采集端 {agent}：",
