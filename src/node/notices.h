@@ -31,6 +31,15 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"disk_filling",
      "the disk that holds {path} will be full in {time} at the current rate. Free some disk space, "
      "or shorten the retention period with `oklog keep` or -store.segment-retain"},
+    {"disk_full",
+     "the disk is nearly full on {nodes}, so new lines are not accepted there. On {node}, "
+     "{remedy}"},
+    {"disk_full_unsaved",
+     "the disk is full on {nodes}, so new lines are not accepted there. On {node}, {remedy}. Do "
+     "not restart a node while its disk is full, because some lines may exist only in memory"},
+    {"disk_needs_space",
+     "only {free} is free on the disk that holds {path}. Free some disk space or enlarge the disk. "
+     "If you have raised -disk.reserve, you can also lower it"},
     {"topic_grew",
      "the topic {topic} has grown by {mb} MB of text since {since}, sent by {hosts}. Stop the "
      "sender. To erase all lines in the topic since that time, run `{command}`"},
@@ -39,7 +48,8 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "its older lines, run `{command}`"},
     {"disk_used_by_others",
      "other files use {others} on the disk that holds {path}, while this node's data uses only "
-     "{own}. Delete some of those files, enlarge the disk, or lower -disk.reserve"},
+     "{own}. Delete some of those files or enlarge the disk. If you have raised -disk.reserve, you "
+     "can also lower it"},
     {"size_limits_reach",
      "because of -store.segment-retain-size, topics without a retention rule go back only to "
      "{since} ({reach} instead of {time})"},
@@ -71,9 +81,19 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "the missing files. Stop the node, restore the files to {path}, and start it again. If the "
      "files are permanently lost, delete {path}/quarantine/missing-segments"},
     {"segments_deleted",
-     "another program has deleted {n} segment {n|file|files} from {path}. This node can read the "
-     "affected lines only while it keeps running. Stop that program, and restore the files before "
-     "you restart the node. `oklog verify` lists the files"},
+     "another program has deleted {n} segment {n|file|files} from {path}, which may hold the only "
+     "replica of some lines. Do not restart this node, because it can read and restore the files "
+     "only while it keeps running. Stop that program, and make sure that the directory is writable "
+     "and has free space. The node's log has the details"},
+    {"segments_deleted_replicated",
+     "another program has deleted {n} segment {n|file|files} from {path}. Other stores had "
+     "replicas of these lines at the last check. Stop that program, and make sure that the "
+     "directory is writable and has free space, so that this node can restore the files. The "
+     "node's log has the details"},
+    {"segments_restored",
+     "this node restored {n} segment {n|file|files} that another program had deleted from {path}, "
+     "most recently at {when}. No lines were lost. Stop that program. To free disk space, use "
+     "`oklog keep` or `oklog erase` instead"},
     {"files_quarantined",
      "{n} damaged {n|file is|files are} in {path}/quarantine. This node is checking whether other "
      "stores have the same lines. Delete any files that remain there when you no longer need them"},
@@ -96,14 +116,23 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "but only {alive} {alive|store is|stores are} accepting data. Start the missing stores, or "
      "add a store. A new store counts once you have run `oklog forget` for the missing ones, or "
      "after -store.repair-after. To run a single store, set -store.segment-replication-factor 1"},
+    {"stores_not_accepting",
+     "new lines are staying in the ingesters' queues because the replication factor is {wanted}, "
+     "but only {alive} {alive|store is|stores are} accepting data, although none is down. A store "
+     "accepts no data while it is full, draining or joining, or for 30 seconds after it failed to "
+     "save a replica. If this continues, check the stores' logs"},
+    {"stores_needed",
+     "new lines are staying in the ingesters' queues because the replication factor is {wanted}, "
+     "but the cluster has only {n} {n|store|stores}. Add a store, or restart all stores with a "
+     "smaller -store.segment-replication-factor"},
     {"queue_stalled",
      "no store has fetched lines from this node's queue for {time}. The lines are safe and "
      "searchable. Check the stores' logs, and check that the stores can reach this node"},
     {"buffer_time_left",
      "at the current rate, node {id} has enough disk space to queue new lines for {time}"},
     {"under_replicated",
-     "{n} {n|partition is|partitions are} under-replicated, going back to {oldest}. Start the "
-     "missing stores or add a store, so that the replicas can be replaced"},
+     "{n} {n|partition is|partitions are} under-replicated, going back to {oldest}. The replicas "
+     "will be replaced once enough stores are accepting data"},
     {"repairing",
      "{n} {n|partition is|partitions are} under-replicated, going back to {oldest}. The cluster "
      "replaces missing replicas automatically. If a store is down, this starts after "
@@ -304,7 +333,7 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "`oklog case show {name}`"},
     {"case_files_missing",
      "{n} {n|file|files} of the case {name} {n|is|are} not on any running store, so queries of the "
-     "case return partial results. Start the missing stores, or restore one store's cases/ "
+     "case return partial results. Start any stores that are down, or restore one store's cases/ "
      "directory from a backup and restart that store"},
     // The contents of the bucket
     {"bucket_objects_lost",
@@ -357,6 +386,10 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "running and reachable"},
     {"member_dead",
      "node {id} at {api} is down. Restart it. If its disk is permanently lost, run {command}"},
+    {"member_needed",
+     "node {id} at {api} is down. Restart it, because it may hold the only replica of some lines. "
+     "Removing the node would lose those lines, so run {command} only if its disk is permanently "
+     "lost"},
     {"member_kept_lines",
      "node {id} at {api} was stopped before all its queued lines had been moved to the stores. "
      "Restart it. If its disk is permanently lost, run {command}"},
@@ -369,6 +402,10 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"member_replaced",
      "node {other} now uses the address {api}, which belonged to node {id}. If the old node's disk "
      "is permanently lost, run {command}"},
+    {"member_duplicated",
+     "two running nodes have the ID of node {id} because a data directory was copied. Stop the "
+     "node that runs on the copy, set store_id to {new_id} in the oklog.json file in its "
+     "-store.path (or -ingest.path if it has no store), and start it again"},
     {"replacing_copies",
      "the other stores are replacing the replicas that node {id} held. The node is reported as "
      "missing until they have finished"},

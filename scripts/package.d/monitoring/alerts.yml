@@ -61,7 +61,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Lines are queued but not stored
-          description: "Fewer stores are running than the replication factor requires. Start the missing stores."
+          description: "Fewer stores are accepting data than the replication factor requires. Run `oklog status` to see whether they are down or full."
       - alert: OklogCopiesMissing
         expr: oklog_store_under_replicated_partitions > 0
         for: 1h

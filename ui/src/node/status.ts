@@ -189,7 +189,7 @@ function worstAnswers(statuses: unknown[]): unknown {
 
 // Warnings that require starting a node are listed first, and warnings that the cluster resolves by itself are last.
 export const urgentCodes = [
-  ...["member_dead", "member_kept_lines", "member_not_seen", "member_stopped", "only_copy_missing"],
+  ...["member_dead", "member_needed", "member_kept_lines", "member_not_seen", "member_stopped", "only_copy_missing"],
   ...["queue_changed", "queue_changed_node_down", "segments_missing", "clock_jumped"],
 ];
 export const selfHealingCodes = ["repairing", "verifying_replicas", "replacing_copies", "segments_damaged"];
