@@ -110,7 +110,8 @@ std::vector<listed_segment> find_missing(const segment_inventory& list,
   for (const std::string& name : present) {
     const auto parsed = parse_store_name(name);
     const bool gone = parsed && !known.contains(name) && !alive.contains(name);
-    if (gone) gone_since.insert(parsed->partition);
+    // An unfinished file cannot have replaced anything yet.
+    if (gone && parsed->state != segment_state::active) gone_since.insert(parsed->partition);
   }
   // Check each missing segment separately, because merging drops duplicates from the total count.
   std::erase_if(missing, [&](const listed_segment& gone) {

@@ -35,6 +35,7 @@ namespace oklog {
 
 struct catalogue_day;
 class erasure_checks;
+class file_restore_job;
 class rewrite_job;
 
 struct store_config {
@@ -128,6 +129,10 @@ class store_log {
   result<rewrite_job> begin_rewrite(const std::string& name);
   // Success: the new file is live. The old one is deleted by the next segment_list_job (rule E9).
   result<> end_rewrite(rewrite_job job);
+  // Restores a live segment's deleted file (file_restore_job.h). Fails with `busy` if a rewrite is
+  // running, or if another job is changing the segment's partition.
+  result<file_restore_job> begin_restore(const segment_ptr& deleted);
+  result<> end_restore(const file_restore_job& job);
 
   // Decides the shards of what is consumed from now on (rule L9). Null: the ingesters' stamps do.
   void set_slices(std::shared_ptr<const slice_plan> plan) { slices_ = std::move(plan); }

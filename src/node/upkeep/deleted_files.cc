@@ -3,11 +3,15 @@
 #include <algorithm>
 
 #include "oklog/env/repeat.h"
+#include "oklog/env/task_group.h"
+#include "oklog/store/file_restore_job.h"
 
 namespace oklog::node {
 namespace {
 
 constexpr duration deleted_files_pause = std::chrono::seconds(5);
+constexpr duration restore_retry_pause = std::chrono::seconds(20);
+constexpr duration restorations_reported_for = std::chrono::hours(24);
 constexpr std::int64_t files_checked_a_second = 2000;  // Spaces out the checks in large stores.
 
 // Returns the segments whose files no longer exist. Any other failure to open a file is added to
@@ -39,16 +43,42 @@ env::awaitable<void> deleted_files::check() {
     return log_.find(s->name) != s || log_.may_move_files_of(s->footer.partition);
   });
   if (gone.size() > found_.size()) {
-    env_.log.error(
-        "segment files were deleted; restore them before this node stops, or it will lose their "
-        "lines",
-        {{"files", gone.size()}, {"first", gone.front()->file->path}});
+    env_.log.error("another program has deleted segment files; this node will try to restore them",
+                   {{"files", gone.size()}, {"first", gone.front()->file->path}});
   }
   found_ = std::move(gone);
 }
 
+env::awaitable<void> deleted_files::restore_found() {
+  const std::vector<segment_ptr> deleted = found_;
+  std::vector<error> errors;
+  std::size_t files = 0;
+  for (const segment_ptr& segment : deleted) {
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) break;
+    auto job = log_.begin_restore(segment);
+    if (!job) continue;  // The next check finds the file again.
+    const auto copy = [&job] { job->run(); };
+    co_await env::offload(env_.loop, copy, env::lane::search);
+    if (const result<> done = log_.end_restore(*job); !done) {
+      errors.push_back(done.error());
+      continue;
+    }
+    std::erase(found_, segment);
+    restored_ = {restored_.files + 1, env_.clock.now()};
+    ++files;
+  }
+  if (files > 0) env_.log.info("restored deleted segment files", {{"files", files}});
+  if (errors.empty()) co_return;
+  retry_at_ = env_.clock.boot() + restore_retry_pause;
+  env_.log.error("cannot restore deleted segment files; see `oklog status`",
+                 {{"files", errors.size()}, {"err", errors.front().what}});
+}
+
 env::awaitable<duration> deleted_files::check_and_pause() {
   co_await check();
+  if (env_.clock.now() - restored_.last > restorations_reported_for) restored_ = {};
+  if (env_.clock.boot() >= retry_at_) co_await restore_found();
   const std::chrono::seconds by_size(static_cast<std::int64_t>(log_.segments()) /
                                      files_checked_a_second);
   co_return std::max<duration>(deleted_files_pause, by_size);

@@ -81,8 +81,7 @@ env::awaitable<bool> verifier::report_missing(run& r) {
     add(s, "the file is missing; it contained " + std::to_string(s.records) + " lines");
   }
   for (const segment_ptr& s : deleted_.found()) {
-    add(oklog::listed(*s),
-        "the file was deleted, so this node can read its lines only while it keeps running");
+    add(oklog::listed(*s), "the file was deleted, and this node has not restored it yet");
   }
   for (const api::verify_damage& one : all) {
     ++r.so_far.damaged;
