@@ -333,8 +333,9 @@ constexpr command_guide command_guides[] = {
      .groups = {{"FLAGS", "cancel no-wait"}}},
     {.verb = "forget",
      .examples = R"(
-  oklog forget n3          # remove the stopped node n3 from the cluster
-  oklog forget 01KAHX3V5Q  # select the node by the first characters of its ID
+  oklog forget n3               # remove n3, which was stopped cleanly
+  oklog forget -accept-loss n3  # remove n3 after it crashed and lost its disk
+  oklog forget 01KAHX3V5Q       # select the node by the first characters of its ID
 )",
      .words = word_is_a_member,
      .groups = {{"FLAGS", "accept-loss"}}},

@@ -48,13 +48,18 @@ bool held_for_gone(const accounting& who, const ulid& id) {
   return who.roster.counts(id) && who.roster.given_up(who.roster.store(id)->life());
 }
 
-std::size_t running_stores(const accounting& who) {
-  const auto runs = [&who](const cluster::store_entry* e) {
+std::vector<ulid> down_stores(const accounting& who) {
+  std::vector<ulid> down;
+  for (const cluster::store_entry* e : who.roster.counted()) {
     const auto is = [e](const cluster::member& m) { return m.id == e->id && in_service(m); };
-    return std::any_of(who.members.begin(), who.members.end(), is);
-  };
-  const auto counted = who.roster.counted();
-  return static_cast<std::size_t>(std::count_if(counted.begin(), counted.end(), runs));
+    if (std::ranges::none_of(who.members, is)) down.push_back(e->id);
+  }
+  return down;
+}
+
+// Returns true if the running stores are not known to hold all the lines of this store.
+bool may_hold_only_replica(const accounting& who, const ulid& id) {
+  return who.roster.counts(id) && !others_hold_all(who.roster, down_stores(who));
 }
 
 std::string forget_command(const ulid& id) {
@@ -73,22 +78,19 @@ const cluster::member* running_at(const accounting& who, const std::string& addr
 
 // Returns advice about a store whose replicas are being replaced. Waiting is usually enough.
 api::notice advice_on_gone(const accounting& who, const ulid& gone) {
-  const std::size_t running = running_stores(who);
+  const std::size_t down = down_stores(who).size();
+  if (may_hold_only_replica(who, gone)) {
+    return make_notice("only_copy_missing", {{"id", format(gone)},
+                                             {"n", std::to_string(down)},
+                                             {"command", accept_loss_command(gone)}});
+  }
+  const std::size_t running = who.roster.counted().size() - down;
   const unsigned wanted = who.roster.factor();
   if (running < wanted) {
     return make_notice("cannot_replace_copies", {{"id", format(gone)},
                                                  {"running", std::to_string(running)},
                                                  {"wanted", std::to_string(wanted)},
                                                  {"command", accept_loss_command(gone)}});
-  }
-  std::vector<ulid> lost;
-  for (const cluster::store_entry* e : who.roster.counted()) {
-    if (held_for_gone(who, e->id)) lost.push_back(e->id);
-  }
-  if (!others_hold_all(who.roster, lost)) {
-    return make_notice("only_copy_missing", {{"id", format(gone)},
-                                             {"n", std::to_string(lost.size())},
-                                             {"command", accept_loss_command(gone)}});
   }
   return make_notice("replacing_copies", {{"id", format(gone)}});
 }
@@ -100,12 +102,17 @@ api::notice advice(const accounting& who, const ulid& gone, const std::string& a
   const auto owes = who.roster.ingesters().find(gone);
   const bool lines_wait = owes != who.roster.ingesters().end() && !owes->second.handed_over;
   if (who.roster.counts(gone) && !store_waits && !lines_wait) return advice_on_gone(who, gone);
+  // The advice names the one command that removes the node completely (rule K52).
+  const bool needed = may_hold_only_replica(who, gone);
+  const bool nothing_lost = store_waits && !lines_wait && !needed;
   api::notice::value_map values{
       {"id", format(gone)},
       {"api", address},
-      {"command", store_waits ? forget_command(gone) : accept_loss_command(gone)}};
+      {"command", nothing_lost ? forget_command(gone) : accept_loss_command(gone)}};
   const cluster::member* const successor = running_at(who, address);
-  if (successor == nullptr) return make_notice(why_absent, std::move(values));
+  if (successor == nullptr) {
+    return make_notice(needed ? notice_code("member_needed") : why_absent, std::move(values));
+  }
   values.emplace("other", format(successor->id));
   return make_notice("member_replaced", std::move(values));
 }
@@ -113,6 +120,9 @@ api::notice advice(const accounting& who, const ulid& gone, const std::string& a
 // Returns advice about a node that stopped cleanly. Its records are safe but under-replicated.
 api::notice advice_on_stopped(const accounting& who, const cluster::member& m) {
   if (held_for_gone(who, m.id)) return advice_on_gone(who, m.id);
+  if (may_hold_only_replica(who, m.id)) {
+    return advice(who, m.id, format(m.data.api()), "member_needed");
+  }
   return make_notice(
       "member_stopped",
       {{"id", format(m.id)}, {"api", format(m.data.api())}, {"command", forget_command(m.id)}});
@@ -177,6 +187,19 @@ std::vector<api::notice> absent_factor_notices(const accounting& who) {
                                             {"command", accept_loss_command(e->id)}}));
   }
   return notices;
+}
+
+void explain_store_shortage(const accounting& who, std::vector<api::notice>& warnings) {
+  const auto shortage = std::ranges::find(warnings, "too_few_stores", &api::notice::code);
+  // A node without a store has no roster, so it cannot tell whether a store is missing.
+  if (shortage == warnings.end() || who.roster.counted().empty()) return;
+  if (!down_stores(who).empty() || !who.roster.introduced()) return;
+  api::notice::value_map values = shortage->values;
+  const std::size_t stores = who.roster.counted().size();
+  const bool has_enough = stores >= who.roster.factor();
+  values["n"] = std::to_string(stores);
+  *shortage = make_notice(
+      has_enough ? notice_code("stores_not_accepting") : notice_code("stores_needed"), values);
 }
 
 }  // namespace oklog::node

@@ -19,4 +19,7 @@ std::vector<api::notice> missing_member_notices(const accounting& who);
 // The higher factor stays in effect until that store is removed from the roster.
 std::vector<api::notice> absent_factor_notices(const accounting& who);
 
+// If no store is missing, replaces the warning `too_few_stores` with one whose remedy applies.
+void explain_store_shortage(const accounting& who, std::vector<api::notice>& warnings);
+
 }  // namespace oklog::node
