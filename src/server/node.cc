@@ -395,6 +395,8 @@ env::awaitable<void> process::impl::follow_host_name() {
 
 env::awaitable<void> process::impl::publish_free_space() {
   env::disk_space space = disk_.space();
+  // As in `df` and `oklog status`, space that is reserved for root does not count.
+  if (space.used_bytes > 0) space.total_bytes = space.used_bytes + space.free_bytes;
   if (disk_.store_full()) space.free_bytes = 0;  // its reserve may be more than a sixteenth
   gossip_.set_free_space(space);
   if (ingester_ && ingester_->met_stores()) gossip_.set_met_stores();

@@ -4,17 +4,21 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <map>
 
+#include "cmd/oklog/ask_cluster.h"
 #include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/local_node.h"
 #include "cmd/oklog/painter.h"
 #include "cmd/oklog/printer.h"
+#include "cmd/oklog/status/disk_usage.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/api/call.h"
 #include "oklog/base/json.h"
 #include "oklog/env/real.h"
+#include "oklog/env/task_group.h"
 #include "oklog/http/client.h"
 #include "oklog/query/terminal.h"
 
@@ -33,6 +37,10 @@ struct members_options {
 
 constexpr std::uint64_t shown_after_leaving_s = 600;
 
+// A node waits four seconds for the status of another node that does not respond.
+constexpr duration disk_usage_wait = std::chrono::seconds(5);
+
+using disk_usage_by_id = std::map<std::string, int>;  // The values are percentages.
 using member_row = std::vector<std::string>;
 
 // Cells show "-" for what the node does not say.
@@ -57,12 +65,15 @@ std::string round_trip_of(const json& j) {
   return text;
 }
 
-std::string free_of(const json& j) {
+// Gossip carries only a rough figure, which is used for nodes whose status is unavailable.
+std::string free_of(const json& j, const disk_usage_by_id& usage) {
+  const auto used = usage.find(text_in(j, "name"));
+  if (used != usage.end()) return std::to_string(100 - used->second) + "%";
   if (!member_in(j, "free").is_number_unsigned()) return "-";
   return std::to_string(count_in(j, "free") * 100 / 16) + "%";  // from sixteenths
 }
 
-member_row row_of(const json& m) {
+member_row row_of(const json& m, const disk_usage_by_id& usage) {
   const bool self = flag_in(m, "self");
   return {text_cell(m, "name") + (self ? " *" : ""),
           text_cell(m, "state"),
@@ -72,7 +83,7 @@ member_row row_of(const json& m) {
           self ? "-" : round_trip_of(m),
           number_cell(m, "health_score"),
           age_of(m),
-          free_of(m),
+          free_of(m, usage),
           number_cell(m, "incarnation"),
           text_cell(m, "version"),
           text_cell(m, "node_name")};
@@ -138,7 +149,8 @@ void print_refused(const json& state) {
   }
 }
 
-int print_members(const members_options& o, const std::string& body) {
+int print_members(const members_options& o, const std::string& body,
+                  const disk_usage_by_id& usage) {
   const auto state = parse_json(body);
   const json& members = member_in(state, "members");
   if (!members.is_array()) {
@@ -155,7 +167,7 @@ int print_members(const members_options& o, const std::string& body) {
     if (!m.is_object()) continue;
     const bool in_order = text_cell(m, "state") == "left" && !flag_in(m, "kept_records");
     if (!o.all && in_order && count_in(m, "age_s") > shown_after_leaving_s) continue;
-    rows.push_back(row_of(m));
+    rows.push_back(row_of(m, usage));
     if (sites) rows.back().push_back(text_cell(m, "site"));
     all_well = all_well && (rows.back()[1] == "alive" || in_order);
   }
@@ -171,6 +183,21 @@ int print_members(const members_options& o, const std::string& body) {
   return all_well ? exit_done : exit_failed;
 }
 
+env::awaitable<disk_usage_by_id> ask_disk_usage(env::environment env, std::string url) {
+  auto request = get_json(env, url + "/-/status?nodes=1");
+  const auto response =
+      co_await env::with_timeout(env.loop, disk_usage_wait, "the status", std::move(request));
+  disk_usage_by_id usage;
+  if (!response) co_return usage;
+  const auto add = [&usage](const ordered_json& body) {
+    const api::node_status status = api::read_status(json(body));
+    if (const auto* disk = fullest_disk_of(status)) usage[status.node] = percent_used(*disk);
+  };
+  for (const ordered_json& node : list_in(response->json, "nodes")) add(member_in(node, "status"));
+  add(response->json);
+  co_return usage;
+}
+
 env::awaitable<int> ask(env::environment env, const members_options& o, std::string url) {
   http::client_options limits;
   limits.body_gap = std::chrono::seconds(10);
@@ -179,7 +206,9 @@ env::awaitable<int> ask(env::environment env, const members_options& o, std::str
   const api::call_terms terms{.bytes_max = members_bytes_max, .unanswered = about_usual_node};
   const auto body = co_await api::call(client, api::get_request(target), terms);
   if (!body) co_return say("members", body.error().what, exit_error);
-  co_return print_members(o, *body);
+  disk_usage_by_id usage;
+  if (!o.json) usage = co_await ask_disk_usage(env, url);
+  co_return print_members(o, *body, usage);
 }
 
 }  // namespace

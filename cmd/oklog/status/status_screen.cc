@@ -1,10 +1,10 @@
 #include "cmd/oklog/status/status_screen.h"
 
 #include <algorithm>
-#include <cmath>
 #include <set>
 
 #include "cmd/oklog/human.h"
+#include "cmd/oklog/status/disk_usage.h"
 #include "oklog/api/loss_notices.h"
 #include "oklog/loss/kinds.h"
 #include "oklog/query/terminal.h"
@@ -62,21 +62,11 @@ std::string with_noun(std::uint64_t n, const std::string& noun) {
   return with_commas(n) + " " + noun + (n == 1 ? "" : "s");
 }
 
-// As `df` computes it: space reserved for root is neither used nor free. -1: unknown.
-double share_in_use(const api::disk_status& disk) {
-  if (disk.total == 0) return -1;
-  const std::uint64_t free = std::min(disk.free, disk.total);
-  const std::uint64_t used = disk.used.value_or(disk.total - free);
-  const std::uint64_t all = used + free;
-  return all == 0 ? 1 : static_cast<double>(used) / static_cast<double>(all);
-}
-
 // The fullest disk of a node.
 std::string disk_of(const api::node_status& n) {
-  const auto fullest = std::ranges::max_element(n.disks, {}, share_in_use);
-  const double most = fullest == n.disks.end() ? -1 : share_in_use(*fullest);
-  if (most < 0) return "-";
-  const std::string share = std::to_string(static_cast<int>(std::ceil(most * 100 - 1e-6)));
+  const api::disk_status* const fullest = fullest_disk_of(n);
+  if (fullest == nullptr) return "-";
+  const std::string share = std::to_string(percent_used(*fullest));
   const std::string when =
       fullest->full_in ? ", full in " + age_text(*fullest->full_in / std::chrono::seconds(1)) : "";
   return share + "% of " + bytes_text(fullest->total) + when;
