@@ -70,6 +70,7 @@ class comparison {
       if (holders.size() < in_.factor) report_.under_replicated.push_back(describe(where, holders));
       return;
     }
+    if (holders.size() > 1) ++report_.compared;
     const set_digest* best = nullptr;
     for (const holder& h : holders) {
       if (best == nullptr || h.held->digest.count > best->count) best = &h.held->digest;
@@ -226,6 +227,8 @@ std::string report_text(const verify_input& in, const verify_report& r) {
   out += number(r.partitions, "partition", "partitions") + " (" + std::to_string(r.changing) +
          " still being written or merged); " +
          number(r.surplus, "surplus replica", "surplus replicas") + "\n";
+  out += "compared the replicas of " + std::to_string(r.compared) + " of " +
+         number(r.partitions, "partition", "partitions") + "\n";
   return out + verdict(in, r);
 }
 
@@ -250,6 +253,7 @@ ordered_json report_json(const verify_input& in, const verify_report& r) {
   j["everybody_answered"] = r.everybody;
   j["factor"] = in.factor;
   j["partitions"] = r.partitions;
+  j["compared"] = r.compared;
   j["changing"] = r.changing;
   j["surplus_copies"] = r.surplus;
   j["differing"] = list_json(r.differing);

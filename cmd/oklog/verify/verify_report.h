@@ -48,6 +48,7 @@ struct copy_difference {
 
 struct verify_report {
   std::size_t partitions = 0;
+  std::size_t compared = 0;  // The partitions that are at rest and have several replicas.
   std::size_t changing = 0;                       // written to, merged or erased from: not compared
   std::vector<copy_difference> differing;         // fewer than `factor` hold all that is known
   std::vector<copy_difference> under_replicated;  // the copies are equal, and too few
