@@ -38,8 +38,10 @@ constexpr auto summary_reasons = std::to_array<summary_reason>({
     {"erasure", "an erasure has a problem"},
     {"damaged segments_ quarantined files_unreadable only_copy queue_changed",
      "stored data is damaged or missing"},
-    {"too_few_stores queue_stalled", "new lines are not reaching the stores"},
+    {"too_few_stores stores_not_accepting stores_needed queue_stalled",
+     "new lines are not reaching the stores"},
     {"drain", "a store has been set to drain"},
+    {"member_duplicated", "two nodes have the same ID"},
     {"member", "a node is missing"},
     {"clock", "a clock is wrong"},
     {"upgrade old_node labels_waiting rule_unreadable", "an upgrade is incomplete"},
@@ -138,18 +140,27 @@ bool is_about_replica_count(const notice& n) {
   return n.code == "repairing" || n.code == "under_replicated" || n.code == "verifying_replicas";
 }
 
+bool is_about_full_disk(const notice& n) {
+  return n.code == "disk_full" || n.code == "disk_full_unsaved";
+}
+
 // Returns the name of the value in which each node lists only what it has seen itself, or "".
 std::string_view partial_list_of(const notice& n) {
   if (n.code == "open_line_clients" || n.code == "tokens_unencrypted") return "clients";
-  return n.code == "open_line_nodes" ? "nodes" : "";
+  return n.code == "open_line_nodes" || is_about_full_disk(n) ? "nodes" : "";
 }
 
 // Returns a key that is equal for notices about the same fact, even if their wording differs.
 std::string fact_of(const notice& n) {
   const std::string id = value_in(n, "id");
   if (n.code.starts_with("member_") && !id.empty()) return "member " + id;
-  const bool of_cluster =
-      n.code == "too_few_stores" || n.code == "members_suspect" || n.code == "factors_differ";
+  if (is_about_full_disk(n)) {
+    // An erasure applies to all nodes, so one is enough, whichever topic each of them suggests.
+    const std::string remedy = value_in(n, "remedy_code");
+    return "disk_full " + (remedy.starts_with("topic_") ? "topic" : remedy);
+  }
+  const bool of_cluster = n.code == "too_few_stores" || n.code.starts_with("stores_") ||
+                          n.code == "members_suspect" || n.code == "factors_differ";
   return of_cluster || !value_in(n, partial_list_of(n)).empty() ? n.code : n.text;
 }
 
@@ -176,10 +187,42 @@ void add_listed_names(const notice& from, notice& to) {
   const std::string key(partial_list_of(to));
   const std::string before = printable(value_in(to, key));
   const std::string added = printable(value_in(from, key));
-  const std::size_t at = to.text.find(before);
+  // A node's name may also be part of another word, so the comma after the list must match too.
+  const std::size_t at = to.text.find(is_about_full_disk(to) ? before + "," : before);
   if (before.empty() || before == added || at == to.text.npos) return;
   to.values[key] = joined_lists(before, added);
   to.text.replace(at, before.size(), to.values[key]);
+}
+
+// Removes the warnings that only repeat a `disk_full` warning or describe its consequences.
+void remove_full_disk_symptoms(node_reports& all, const status_verdict& v) {
+  bool any_full = false;
+  bool shortage_explained = false;
+  for (node_report& r : all) {
+    if (!r.status) continue;
+    std::vector<notice>& warnings = r.status->attention;
+    const auto explains_shortage = [](const notice& n) { return n.code.starts_with("stores_"); };
+    shortage_explained |= std::ranges::any_of(warnings, explains_shortage);
+    const auto full = std::ranges::find_if(warnings, is_about_full_disk);
+    if (full == warnings.end()) continue;
+    any_full = true;
+    std::set<std::string> covered{"trash_uses_space", "disk_used_by_others", "topic_grew",
+                                  "topic_largest", value_in(*full, "explains")};
+    if (full->code == "disk_full_unsaved") covered.insert("write_failing");
+    std::erase_if(warnings, [&covered](const notice& n) { return covered.contains(n.code); });
+  }
+  const bool is_only_cause = any_full && v.missing_stores == 0;
+  const auto is_symptom = [&](const notice& n) {
+    // Older nodes and nodes without a store cannot tell whether any store is missing.
+    if (n.code == "too_few_stores") return shortage_explained && v.missing_stores == 0;
+    // Under-replication is a separate problem unless a full store is rejecting new replicas.
+    if (is_about_replica_count(n)) return is_only_cause && shortage_explained;
+    return is_only_cause && (n.code == "stores_not_accepting" || n.code == "queue_stalled" ||
+                             n.code == "buffer_time_left");
+  };
+  for (node_report& r : all) {
+    if (r.status) std::erase_if(r.status->attention, is_symptom);
+  }
 }
 
 // Deduplicates the nodes' notices. If only one of several nodes reports a notice, it is named.
@@ -204,7 +247,10 @@ std::vector<notice> merged_notices(const node_reports& all, const status_verdict
         merged.push_back(std::move(n));
         reporters.emplace_back();
       } else {
-        add_listed_names(n, merged[known->second]);
+        notice& first = merged[known->second];
+        // The warning against a restart must not be lost if only a later node has it.
+        if (n.code == "disk_full_unsaved" && first.code != n.code) std::swap(n, first);
+        add_listed_names(n, first);
       }
       reporters[known->second].push_back(v.nodes[i].label);
     }
@@ -212,7 +258,7 @@ std::vector<notice> merged_notices(const node_reports& all, const status_verdict
   for (std::size_t i = 0; i < merged.size(); ++i) {
     notice& n = merged[i];
     const std::vector<std::string>& who = reporters[i];
-    if (who.size() > 1 || is_about_replica_count(n)) continue;
+    if (who.size() > 1 || is_about_replica_count(n) || is_about_full_disk(n)) continue;
     if (std::ranges::count_if(all, is_running) < 2) continue;
     n.text.insert(0, who.front() + ": ");
     n.values["reporter"] = who.front();
@@ -292,7 +338,8 @@ std::string describe_gap(const coverage_gap& gap, const node_reports& all,
 // If the notice's first sentence already states that the node is absent, this function adds the
 // gap's time and effect to that sentence and returns true.
 bool merge_absence(const coverage_gap& gap, const notice& n, std::string& text) {
-  const bool restates = n.code == "member_dead" || n.code == "member_stopped";
+  const bool restates =
+      n.code == "member_dead" || n.code == "member_stopped" || n.code == "member_needed";
   if (!restates && n.code != "member_kept_lines" && n.code != "member_not_seen") return false;
   const std::string place = " " + printable(value_in(n, "api")) + " ";
   const std::size_t at = text.find(place);
@@ -447,6 +494,7 @@ status_verdict verdict_of(node_reports reports) {
   v.coverage = reported ? name(worst.state) : "unknown";
   if (!nodes_that_are(v, {"unreachable"}).empty()) v.coverage = "partial";
   count_replicas(reports, worst.missing, v);
+  remove_full_disk_symptoms(reports, v);
   const std::vector<notice> of_losses = merge_losses(reports, v);
   std::vector<notice> warnings = merged_notices(reports, v, &node_status::attention);
   warnings.insert(warnings.end(), of_losses.begin(), of_losses.end());

@@ -61,7 +61,11 @@ void add_store(const api::node_status& of, notice_list& out) {
 // Emptying the trash is the quickest way to free space. The last disk is the store's.
 void add_trash(const api::node_status& s, notice_list& out) {
   constexpr std::uint64_t mib = std::uint64_t{1024} * 1024;
-  if (!s.store || s.disks.empty() || s.disks.back().free > s.disks.back().reserve) return;
+  if (!s.store || s.disks.empty()) return;
+  // Writes can fail on a small disk that still has its reserve.
+  const api::disk_status& disk = s.disks.back();
+  if (disk.free > disk.reserve && (disk.problem.empty() || disk.free > s.store->trash_bytes))
+    return;
   add_counted(out, "trash_uses_space", s.store->trash_bytes / mib, {{"path", store_path(s)}});
 }
 

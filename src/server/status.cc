@@ -19,6 +19,7 @@
 #include "oklog/loss/log.h"
 #include "server/attention.h"
 #include "server/feature_set.h"
+#include "server/full_disk.h"
 #include "server/site_status.h"
 
 namespace oklog::node {
@@ -184,10 +185,7 @@ api::node_status status_reporter::now() const {
   }
   add_shortage(s);
   add_stalled_queue(s);
-  if (const std::size_t n = of_.deleted != nullptr ? of_.deleted->found().size() : 0; n > 0) {
-    s.attention.push_back(
-        make_notice("segments_deleted", {{"n", std::to_string(n)}, {"path", s.disks.back().path}}));
-  }
+  add_deleted_files(s);
   add_differences(s);
   add_reports_of_parts(s);
   add_notices(s.attention, missing_member_notices(who));
@@ -196,6 +194,11 @@ api::node_status status_reporter::now() const {
     add_site_status(who.roster, *of_.members, *of_.formats, s);
   }
   for (const auto& f : *of_.features) f->add_status(s);
+  explain_store_shortage(who, s.attention);
+  const std::string node_name = cluster::with_node_names(s.node, of_.members->all());
+  if (auto full = full_disk_notice(s, *of_.disk, node_name)) {
+    s.attention.push_back(std::move(*full));
+  }
   for (const auto& f : *of_.features) f->refresh_stalls();
   s.losses = env_.losses->entries();
   api::add_loss_notices(s.losses, s.attention, s.notes);
@@ -257,7 +260,30 @@ void status_reporter::add_shortage(api::node_status& s) const {
   if (room && *room > full_soon) s.attention.push_back(room_left(s.node, *room));
 }
 
+void status_reporter::add_deleted_files(api::node_status& s) const {
+  if (of_.deleted == nullptr) return;
+  const std::string& path = s.disks.back().path;
+  if (const std::size_t n = of_.deleted->found().size(); n > 0) {
+    const bool replicated = !s.store->lone && s.store->under_replicated == 0 &&
+                            of_.st->roster().roster().proved_copies() > 1;
+    s.attention.push_back(make_notice(
+        replicated ? notice_code("segments_deleted_replicated") : notice_code("segments_deleted"),
+        {{"n", std::to_string(n)}, {"path", path}}));
+  }
+  if (const auto& restored = of_.deleted->restored(); restored.files > 0) {
+    const auto when = std::chrono::floor<std::chrono::seconds>(restored.last);
+    s.notes.push_back(make_notice(
+        "segments_restored",
+        {{"n", std::to_string(restored.files)}, {"path", path}, {"when", format_rfc3339(when)}}));
+  }
+}
+
 void status_reporter::add_differences(api::node_status& s) const {
+  if (of_.members->shares_id(env_.clock.boot())) {
+    const ulid unused_id{env_.random.next() >> 3, env_.random.next()};
+    s.attention.push_back(
+        make_notice("member_duplicated", {{"id", s.node}, {"new_id", format(unused_id)}}));
+  }
   if (auto factors = different_factors(of_.members->all()))
     s.attention.push_back(std::move(*factors));
   const auto far = of_.clocks->furthest();

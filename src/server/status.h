@@ -108,6 +108,7 @@ class status_reporter final : public api::status_service {
   void note_queue();
   void add_stalled_queue(api::node_status& s) const;
   void add_shortage(api::node_status& s) const;
+  void add_deleted_files(api::node_status& s) const;
   void add_differences(api::node_status& s) const;
   void add_reports_of_parts(api::node_status& s) const;
   env::awaitable<void> check();

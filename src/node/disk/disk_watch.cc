@@ -18,6 +18,10 @@ constexpr std::uint64_t reserve_parts = 20;  // 5 %
 // By default, the ingester allocates this much for each segment, which may exceed a small reserve.
 constexpr std::uint64_t reclaimed_after_failure = 16ULL << 20;
 
+bool is_kernel_error(const std::string& message, int number) {
+  return message.ends_with(std::generic_category().message(number));
+}
+
 // What to do about the kernel's error message `what`.
 std::string advice_for(const std::string& what, bool no_inodes) {
   const std::array<std::pair<int, const char*>, 7> known{{
@@ -38,14 +42,20 @@ std::string advice_for(const std::string& what, bool no_inodes) {
       {EMFILE, "raise the limit on open files (`ulimit -n`, or LimitNOFILE=)"},
   }};
   for (const auto& [number, advice] : known) {
-    if (what.ends_with(std::generic_category().message(number))) return advice;
+    if (is_kernel_error(what, number)) return advice;
   }
   if (no_inodes) {
     return "the disk has no inodes left (see `df -i`). Delete unneeded files from it";
   }
-  if (what.ends_with(std::generic_category().message(ENOSPC))) return "free up disk space";
+  if (is_kernel_error(what, ENOSPC)) return "free up disk space";
   return "the disk may be failing. Check dmesg, and repair the disk without stopping the node, "
          "because some lines may exist only in the node's memory";
+}
+
+// Returns false for a lack of inodes and for a quota, which have their own remedies.
+bool lacks_bytes(const env::disk_space& space, const error& failure) {
+  return failure.code == errc::no_space && !space.read_only && space.free_files != 0 &&
+         !is_kernel_error(failure.what, EDQUOT);
 }
 
 // If so, earlier failures are over, and need not be retried to find that out.
@@ -67,6 +77,7 @@ disk_watch::room measure_room(watched_filesystem& fs, std::vector<disk_watch::da
     if (in_doubt) try_a_file(fs, p.path);
     const std::optional<error> failure = fs.failures().last(p.path);
     p.trouble = trouble_of(p.path, space, failure);
+    p.out_of_space = space && failure && lacks_bytes(*space, *failure);
     if (!p.asked) continue;
     if (space) p.space = *space;
     const env::disk_space& last = p.space;

@@ -54,6 +54,10 @@ class disk_watch {
     std::string silent = {};  // why it did not answer this time
     // Why nothing can be written there, and what to do; empty: it can.
     std::string trouble = {};
+    // True if a write has failed for lack of bytes, which can happen above a small reserve.
+    bool out_of_space = false;
+
+    bool is_full() const { return asked && (out_of_space || space.free_bytes < reserve); }
   };
   struct room {
     std::vector<data_path> paths;

@@ -16,6 +16,8 @@ constexpr duration growth_checked_every = std::chrono::seconds(1);
 constexpr duration growth_pause_least = std::chrono::seconds(5);
 constexpr duration growth_pause_most = std::chrono::minutes(5);
 constexpr int growth_pause_factor = 50;  // Limits the analysis to 2% of one thread.
+// If other files use this many times more space than the node's lines, they are the likely cause.
+constexpr std::uint64_t others_dominant_factor = 10;
 // Only this many of the newest store segments and queue blocks are read.
 constexpr std::size_t growth_segments_max = 2000;
 constexpr std::size_t growth_blocks_max = 2000;
@@ -23,11 +25,6 @@ constexpr std::size_t growth_blocks_max = 2000;
 template <class T>
 void keep_last(std::vector<T>& all, std::size_t most) {
   all.erase(all.begin(), all.end() - static_cast<std::ptrdiff_t>(std::min(all.size(), most)));
-}
-
-// Returns true if writes fail for lack of space, which can happen on a small disk with free bytes.
-bool refuses_for_want_of_room(const disk_watch::data_path& p) {
-  return !p.trouble.empty() && !p.space.read_only && p.space.free_bytes < p.space.used_bytes;
 }
 
 }  // namespace
@@ -70,7 +67,7 @@ std::vector<api::notice> find_growth(const std::vector<segment_ptr>& segments,
 bool growth_watch::is_short_of_room() const {
   const std::optional<duration> left = disk_.full_in();
   if (disk_.full() || (left && *left <= full_soon)) return true;
-  if (std::ranges::any_of(disk_.paths(), refuses_for_want_of_room)) return true;
+  if (std::ranges::any_of(disk_.paths(), &disk_watch::data_path::out_of_space)) return true;
   if (st_ == nullptr) return false;
   const store_log& log = st_->log();
   return std::ranges::any_of(log.sizes().cut_times(log.rules(), env_.clock.now()),
@@ -81,10 +78,8 @@ std::optional<growth_watch::full_disk> growth_watch::fullest_disk() const {
   const std::vector<disk_watch::data_path>& paths = disk_.paths();
   std::optional<full_disk> fullest;
   for (const disk_watch::data_path& p : paths) {
-    if (!p.asked || p.space.free_bytes >= p.reserve) continue;
-    // Add a margin, because otherwise the next few lines would fill the disk again.
-    const std::uint64_t margin = std::min(p.reserve / 20, std::uint64_t{64} * 1024);
-    full_disk d{p.path, p.reserve - p.space.free_bytes + margin};
+    if (!p.is_full()) continue;
+    full_disk d{p.path};
     std::uint64_t overhead = 0;  // This node's trash and preallocated space.
     if (in_ != nullptr && paths.front().space.device == p.space.device) {
       d.own += in_->log().queue().bytes + in_->log().fresh_bytes();
@@ -95,6 +90,13 @@ std::optional<growth_watch::full_disk> growth_watch::fullest_disk() const {
       overhead += st_->log().trash_bytes();
     }
     d.others = p.space.used_bytes - std::min(p.space.used_bytes, d.own + overhead);
+    // Add a margin, because otherwise the next few lines would fill the disk again.
+    const std::uint64_t margin = std::min(p.reserve / 20, std::uint64_t{64} * 1024);
+    // The space that the ingester preallocates may exceed the reserve. That figure is used only if
+    // there are enough other files to delete, because erasing lines is otherwise the only remedy.
+    const bool needs_segment = p.out_of_space && d.others > d.own;
+    const std::uint64_t goal = needs_segment ? std::max(p.reserve, preallocated_) : p.reserve;
+    d.needed = goal - std::min(goal, p.space.free_bytes) + margin;
     if (!fullest || d.needed > fullest->needed) fullest = std::move(d);
   }
   return fullest;
@@ -121,7 +123,9 @@ env::awaitable<duration> growth_watch::look() {
   const auto find = [&] { return find_growth(segments, queued, latest, share); };
   found_ = co_await env::offload(env_.loop, find);
   // This node never writes into the disk reserve, so only another program can have used it up.
-  if (full && full->others > full->own && (found_.empty() || disk_.reserve_used())) {
+  const bool holds_little = full && full->others / others_dominant_factor > full->own;
+  if (full && full->others > full->own &&
+      (found_.empty() || disk_.reserve_used() || holds_little)) {
     found_.insert(found_.begin(),
                   make_notice("disk_used_by_others", {{"path", full->path},
                                                       {"others", bytes_text(full->others)},

@@ -37,7 +37,7 @@ class growth_watch {
   void add_status(api::node_status& s) const;
 
  private:
-  // A disk that has less free space than its reserve. All sizes are in bytes.
+  // A disk that has too little free space to accept lines. All sizes are in bytes.
   struct full_disk {
     std::string path;
     std::uint64_t needed = 0;  // The space to free before lines are accepted again.
