@@ -1,6 +1,7 @@
 #include "cmd/oklog/standing/mutes.h"
 
 #include <algorithm>
+#include <cctype>
 
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/printer.h"
@@ -38,6 +39,43 @@ result<> edit_controls(ordered_json& rule, const alert_control& change) {
   }
   rule["mutes"] = std::move(mutes);
   return {};
+}
+
+// Returns true if the text resembles a condition of -where, such as `app=shop` or `app!=shop`.
+bool resembles_condition(std::string_view text) {
+  const std::size_t equals = text.find('=');
+  if (equals == 0 || equals == text.npos) return false;
+  const auto is_in_name = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c >= 0x80 ||
+           std::string_view("_.-@,: !<>").find(static_cast<char>(c)) != std::string_view::npos;
+  };
+  return std::ranges::all_of(text.substr(0, equals), is_in_name);
+}
+
+// Returns the value that -only selects, which may be written as FIELD=VALUE. Text that is exactly
+// the value of a current alert is not interpreted. `status` may be null.
+result<std::string> selected_value(const standing::alert_rule& rule,
+                                   const api::standing_status* status, const std::string& only) {
+  const auto is_exact = [&](const api::alert_status& a) {
+    return a.by == only || (!rule.list.empty() && a.by.starts_with(only + ", "));
+  };
+  if (status != nullptr && std::ranges::any_of(status->alerts, is_exact)) return only;
+  std::vector<std::string> prefixes;
+  if (!rule.by.empty()) prefixes.push_back(rule.by + "=");
+  if (!rule.list.empty()) prefixes.emplace_back("entry=");
+  for (const std::string& prefix : prefixes) {
+    if (!only.starts_with(prefix)) continue;
+    const std::string value = only.substr(prefix.size());
+    if (!value.empty() && value.find_first_of("=~\"' ") != 0) return value;
+    return fail(errc::invalid, "-only expects one exact value after " + excerpt(prefix) +
+                                   ", without quotes or operators");
+  }
+  if (!resembles_condition(only)) return only;
+  return fail(errc::invalid, "-only " + excerpt(only) +
+                                 " looks like a condition, but this rule has one alert for each " +
+                                 (rule.by.empty() ? "list entry" : "value of " + excerpt(rule.by)) +
+                                 ". Use -only " + excerpt(prefixes.front()) +
+                                 "VALUE, which also works if the value contains \"=\"");
 }
 
 // Warns if -only matches none of the current alerts, because the value may be a typo.
@@ -89,12 +127,16 @@ env::awaitable<result<>> apply_control(http::client by, std::string node, std::s
   CO_TRY_LET(const standing::alert_rule rule, standing::parse_alert(saved.is.text));
   const ordered_json before = parse_ordered_json(saved.is.text);
   ordered_json after = before;
-  CO_TRY(edit_controls(after, change));
-  if (change.action == "mute" && !change.only.empty() && !(rule.by + rule.list).empty()) {
+  const bool ends_mute =
+      change.action == "unmute" &&
+      std::ranges::count(rule.mutes, change.only, &standing::alert_mute::only) > 0;
+  if (!change.only.empty() && !ends_mute && !(rule.by + rule.list).empty()) {
     const auto all = co_await api::ask_standing(by, node);
     const api::standing_status* const s = all ? status_in(*all, "alert", name) : nullptr;
-    if (s != nullptr) warn_of_unknown_value(*s, rule, change.only);
+    CO_TRY_LET(change.only, selected_value(rule, s, change.only));
+    if (s != nullptr && change.action == "mute") warn_of_unknown_value(*s, rule, change.only);
   }
+  CO_TRY(edit_controls(after, change));
   if (after != before) {
     CO_TRY_LET(saved, co_await write_rule(by, node, title, json_text(after), saved.is.at));
   }

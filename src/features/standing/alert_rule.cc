@@ -167,9 +167,13 @@ bool alert_rule::is_muted(std::string_view key, std::int64_t at) const {
   return std::ranges::any_of(mutes, [&](const alert_mute& m) {
     if (unix_ms(m.until) <= at) return false;
     if (m.only.empty() || !key.starts_with('=')) return m.only.empty();
-    if (list.empty()) return key.substr(1) == m.only;
+    const auto names_value = [&](std::string_view value) {
+      return m.only == value || m.only == by + "=" + std::string(value);
+    };
+    if (list.empty()) return names_value(key.substr(1));
     const listed_value seen = decode_listed(key.substr(1));
-    return m.only == seen.entry || m.only == seen.value || m.only == seen.entry + ", " + seen.value;
+    return m.only == seen.entry || names_value(seen.value) ||
+           m.only == seen.entry + ", " + seen.value;
   });
 }
 
