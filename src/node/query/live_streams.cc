@@ -45,7 +45,7 @@ env::awaitable<void> live_streams::run(const query& q, api::breadth b, answer_wr
   watcher.on_overrun([&out] { out.abort(); });
   std::optional<live_followers> others;
   if (b == api::breadth::cluster) others.emplace(env_, members_, q, watcher);
-  if (others && !to.accepts_repeats()) others->include_late_lines(q.from_given && !history);
+  if (others) others->include_late_lines(q.from_given && !history);
   live_stream::inputs from{local_, matches_, watcher, watcher, others ? &*others : nullptr};
   from.remembered_max = slots_.limits().stream_memory;
   live_stream stream(env_, from, q, live_stream::reader::client, to);
