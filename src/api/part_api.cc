@@ -49,6 +49,7 @@ struct part_request {
   part_ask what;
   std::vector<neighbour_ask> asks;
   bool history = false;
+  late_request late;
   std::string label;
   std::optional<std::string> streams;
 };
@@ -156,6 +157,14 @@ result<> read_table(const std::vector<http::parameter>& form, const table_parser
   return {};
 }
 
+result<duration> parse_late_age(const http::parameter& p) {
+  const auto ms = parse_number<std::int64_t>(p.value);
+  if (!ms || *ms < 0 || *ms > any_age / std::chrono::milliseconds(1)) {
+    return fail(errc::invalid, "parsing '" + p.name + "': expected an age in milliseconds");
+  }
+  return duration(std::chrono::milliseconds(*ms));
+}
+
 result<part_request> read_form(const std::vector<http::parameter>& form, const part_setting& with,
                                list_ptr list) {
   part_request read;
@@ -192,6 +201,10 @@ result<part_request> read_form(const std::vector<http::parameter>& form, const p
       read.streams = p.value;
     } else if (p.name == "history") {
       read.history = p.value == "1";
+    } else if (p.name == "late_max") {
+      TRY_LET(read.late.age_max, parse_late_age(p));
+    } else if (p.name == "late_min") {
+      TRY_LET(read.late.age_min, parse_late_age(p));
     } else {
       params.emplace_back(p.name, p.value);
     }
@@ -266,7 +279,7 @@ env::awaitable<result<>> handle_live(part_service& service, part_setting with, c
                                      responder& out) {
   CO_TRY_LET(auto read, co_await read_request(r, with));
   read.what.q.from_given = read.history;
-  co_await service.answer_live(std::move(read.what.q), out);
+  co_await service.answer_live(std::move(read.what.q), read.late, out);
   co_return result<>{};
 }
 
@@ -430,8 +443,12 @@ env::awaitable<result<said_costs>> ask_costs(http::client by, std::string addres
   co_return std::move(said);
 }
 
-env::awaitable<result<part_answer>> ask_live(http::client by, std::string address, query q) {
+env::awaitable<result<part_answer>> ask_live(http::client by, std::string address, query q,
+                                             late_request late) {
+  constexpr duration millisecond = std::chrono::milliseconds(1);
   auto form = form_of(q);
+  if (late.is_set()) form.push_back({"late_max", std::to_string(late.age_max / millisecond)});
+  if (late.omits_recent()) form.push_back({"late_min", std::to_string(late.age_min / millisecond)});
   if (q.from_given) form.push_back({"history", "1"});
   std::string body = http::format_query(form);
   co_return co_await ask(by, http::url_of(address, "/ingest/_stream"), std::move(body));

@@ -22,11 +22,11 @@ void append_frame(std::string& out, part_kind kind, std::string_view bytes) {
   out.append(bytes);
 }
 
-std::string block_frame(const batch& records) {
+std::string block_frame(const batch& records, part_kind kind) {
   const encoded_block block = encode_block(records, block_compression_level);
   std::string out;
   out.reserve(head_bytes + block.bytes.size());
-  append_frame(out, part_kind::block, block.bytes);
+  append_frame(out, kind, block.bytes);
   return out;
 }
 
@@ -100,6 +100,28 @@ result<std::vector<neighbour_stop>> parse_stops(std::string_view bytes) {
   return stops;
 }
 
+std::string pack_late_tally(const late_tally& tally) {
+  std::string out;
+  put_int(out, tally.lines);
+  put_int(out, tally.oldest_ms);
+  put_int(out, tally.newest_ms);
+  put_int(out, tally.unchecked_ms);
+  return out;
+}
+
+result<late_tally> parse_late_tally(std::string_view bytes) {
+  bytes_reader in(bytes);
+  late_tally tally;
+  tally.lines = in.take_int<std::uint64_t>();
+  tally.oldest_ms = in.take_int<std::uint64_t>();
+  tally.newest_ms = in.take_int<std::uint64_t>();
+  tally.unchecked_ms = in.take_int<std::uint64_t>();
+  if (!in.ok() || std::max({tally.oldest_ms, tally.newest_ms, tally.unchecked_ms}) > ulid::ms_max) {
+    return fail(errc::corruption, "its response has an invalid count of late lines");
+  }
+  return tally;
+}
+
 std::string pack_given(std::uint64_t before_ms) {
   std::string out;
   put_int(out, before_ms);
@@ -118,7 +140,7 @@ result<std::optional<part_frame>> part_reader::next() {
                 "its response is invalid because it has data after the end marker");
   if (rest.empty()) return std::optional<part_frame>{};
   const auto kind = get_int<std::uint8_t>(rest.data());
-  const bool known = kind >= 1 && kind <= static_cast<std::uint8_t>(part_kind::sums);
+  const bool known = kind >= 1 && kind <= static_cast<std::uint8_t>(part_kind::late_tally);
   const bool in_order = (kind == static_cast<std::uint8_t>(part_kind::begun)) == !begun_;
   if (!known || !in_order)
     return fail(errc::corruption, "its response is invalid because frames are out of order");

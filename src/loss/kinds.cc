@@ -156,8 +156,13 @@ constexpr auto kind_table = std::to_array<kind>({
      "the output {subject} is paused, and will miss any lines that expire in the meantime",
      "To continue, run `oklog standing resume {subject}`"},
     {"alert_lines_late", skipped, origin::node,
-     "the alert {subject} ignored {lines} that arrived after its grace period",
-     "If its senders are often late, increase the alert's -delay"},
+     "the alert {subject} ignored {lines} that arrived too late for its time window",
+     "To count such lines, increase its -over or -delay. `oklog alert show {subject}` shows how "
+     "late they were"},
+    {"pattern_lines_late", skipped, origin::node,
+     "the alert {subject} ignored {lines} that arrived more than an hour late",
+     "To check these lines for new patterns, run the command that `oklog alert show {subject}` "
+     "prints"},
     {"notification_given_up", lost, origin::node,
      "the alert {subject} gave up on a notification to {receiver}",
      "Find the reason in the node's log, and check the receiver with `oklog alert test {subject}`"},

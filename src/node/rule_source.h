@@ -5,6 +5,7 @@
 #include <string>
 
 #include "node/turns.h"
+#include "oklog/api/late_matches.h"
 #include "oklog/api/records_api.h"
 
 namespace oklog::node {
@@ -13,8 +14,10 @@ struct rule_piece : api::records_piece {
   // The address of a running ingester whose live stream cannot be read, if any. It is set only in
   // chunks that have a coverage summary.
   std::string unfollowed;
-  // True if the records are stored lines that are read again because a query was partial.
+  // True if the records are stored lines that are read again because some may have been missed.
   bool retried = false;
+  // The matches since the previous summary that were older than the rule's request allows.
+  api::late_tally too_old = {};
 };
 
 class rule_source {
@@ -23,9 +26,10 @@ class rule_source {
   using taker = std::function<env::awaitable<result<>>(const rule_piece&)>;
 
   virtual ~rule_source() = default;
-  // Passes `take` the chunks that /store/records/follow would send, including labels. A line may be
-  // delivered more than once. Returns when the task is stopped or an error occurs.
-  virtual env::awaitable<result<>> follow(query q, const taker& take) = 0;
+  // Passes `take` the chunks that /store/records/follow would send, including labels, and the late
+  // lines that `late` requests. A line may be delivered more than once. Returns when the task is
+  // stopped or an error occurs.
+  virtual env::awaitable<result<>> follow(query q, api::late_request late, const taker& take) = 0;
   // Returns the semaphore that a rule must hold while it queries a time range of length `span`.
   virtual turns& turns_for(duration span) = 0;
 };

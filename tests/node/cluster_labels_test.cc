@@ -78,8 +78,8 @@ class older_node final : public api::part_service {
     what.q = as_it_knows(std::move(what.q));
     return part_.queries->peers.answer_near(std::move(what), h, std::move(asks), out);
   }
-  awaitable<void> answer_live(query q, http::responder& out) override {
-    return part_.queries->peers.answer_live(as_it_knows(std::move(q)), out);
+  awaitable<void> answer_live(query q, api::late_request late, http::responder& out) override {
+    return part_.queries->peers.answer_live(as_it_knows(std::move(q)), late, out);
   }
   awaitable<void> answer_costs(api::part_ask, api::half, std::string,
                                http::responder& out) override {

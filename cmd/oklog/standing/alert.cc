@@ -443,6 +443,34 @@ std::string shown_alerts(const api::standing_status& s, wall_time now) {
   return rule_table({"STATE", "GROUP", "DURATION", "DETAILS"}, rows);
 }
 
+// Describes the matches that arrived too late to count, and how to catch such lines.
+std::string shown_late_lines(const standing::alert_rule& rule, const api::standing_status& s) {
+  const std::string head = "late       ";
+  std::string text;
+  if (s.late) {
+    const auto age = std::chrono::ceil<std::chrono::seconds>(s.late->age).count();
+    const std::string from = format_whole_seconds(s.late->from);
+    const std::string to = format_whole_seconds(s.late->to + std::chrono::seconds(1));
+    text = wrapped(
+        "The rule ignored " + lines_word(s.late->lines) + " that arrived up to " + age_text(age) +
+            " late, most recently at " + hour_text(s.late->arrived) +
+            ". It counts lines that are at most " + standing::short_duration(rule.counted_age()) +
+            " late. " +
+            (rule.of_shapes() ? "To check the ignored lines, add the rule's query to this command:"
+                              : "To count later lines, increase -over or -delay. To find the "
+                                "ignored lines, add the rule's query to this command:"),
+        head);
+    text.append(head.size(), ' ').append(rule.of_shapes() ? "oklog patterns" : "oklog query");
+    text += " -from " + from + " -to " + to + "\n";
+  }
+  if (!s.late_unchecked) return text;
+  return text + wrapped(
+                    "In the last day, an overloaded or older node did not check some late lines. "
+                    "The rule reads its time window again to find them, but cannot report those "
+                    "that were too late to count.",
+                    head);
+}
+
 env::awaitable<int> show_alert(http::client by, std::string node, std::string name, bool as_json) {
   const document::title title{"alert", name};
   const auto is = co_await api::read_document(by, node, title);
@@ -456,6 +484,7 @@ env::awaitable<int> show_alert(http::client by, std::string node, std::string na
     text += "state      " + state_text(*s) + "\n";
     for (const std::string& one : mutes_and_pause(*s)) text.append(11, ' ').append(one) += '\n';
     text += shown_alerts(*s, by.environment().clock.now());
+    text += shown_late_lines(*rule, *s);
     if (!s->error.empty()) text += "trouble    " + printable(s->error) + "\n";
   }
   (void)write_out(as_json ? rule_json(*is, s) : text);
@@ -547,11 +576,14 @@ void declare(flags& f, alert_options& o) {
         "with add: fire only after the condition has been true for this long; with mute or pause: "
         "how long to mute or pause the alert");
   f.add("only", o.only,
-        "with mute or unmute: affect only this value of -by or this entry of -list");
+        "with mute or unmute: affect only this value of -by, such as web1 or host=web1, or this "
+        "entry of -list");
   f.add("repeat", o.repeat,
         "repeat the notification at this interval while the alert is firing, such as 4h");
   f.add("delay", o.delay,
-        "how long to wait for late lines before evaluating a -fewer-than condition");
+        "grace period for late lines (at most 1h): a line counts if it arrives within -over plus "
+        "-delay of its timestamp. Rules with -fewer-than or -calc also wait this long before they "
+        "evaluate a window");
   f.add("expect", o.expect,
         "with -fewer-than and -by: a value that is expected to appear, even if it has never been "
         "seen (repeatable)");

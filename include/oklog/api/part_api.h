@@ -25,7 +25,8 @@
 // without an end, the matches that the ingester takes in.
 //
 // What came in too long after its date is left out, and an `unread` frame says late_lines, again
-// whenever there was more of it.
+// whenever there was more of it. With `late_max=MS`, and optionally `late_min=MS`, the stream has
+// `late_block` and `late_tally` frames instead (late_matches.h). Nodes up to 0.6.0 ignore both.
 //
 // POST /ingest/_context, /store/_context: for each `near=TOPIC,STREAM,ULID,BEFORE,AFTER` (the
 // stream in hexadecimal, both empty for all) the nearest records below and above the id, in any
@@ -117,7 +118,7 @@ class part_service {
   virtual env::awaitable<void> answer_part(part_ask what, half h, http::responder& out) = 0;
   virtual env::awaitable<void> answer_near(part_ask what, half h, std::vector<neighbour_ask> asks,
                                            http::responder& out) = 0;
-  virtual env::awaitable<void> answer_live(query q, http::responder& out) = 0;
+  virtual env::awaitable<void> answer_live(query q, late_request late, http::responder& out) = 0;
   virtual env::awaitable<void> answer_costs(part_ask what, half h, std::string name,
                                             http::responder& out) = 0;
 };
@@ -174,6 +175,7 @@ env::awaitable<result<said_costs>> ask_costs(http::client by, std::string addres
                                              part_ask what, std::string name, duration silence);
 // What an ingester takes in from now on, and before that, where q.from_given, what it holds from
 // there on, unconsumed. It never ends by itself.
-env::awaitable<result<part_answer>> ask_live(http::client by, std::string address, query q);
+env::awaitable<result<part_answer>> ask_live(http::client by, std::string address, query q,
+                                             late_request late = {});
 
 }  // namespace oklog::api

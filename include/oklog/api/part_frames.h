@@ -20,6 +20,10 @@
 //   7 sums   only if asked for, and before any block: the counts of all matches before the time
 //   that
 //            was named (time_histogram::pack). Blocks then begin at that time
+//   8 late_block  a block of matches that arrived late. Only a stream that requests late lines gets
+//            this frame and the next one (late_matches.h)
+//   9 late_tally  the four fields of a `late_tally`, each 8 bytes and little-endian. It covers the
+//            time since the previous tally
 //
 // `begun` comes first, as soon as everything is pinned (rule K17). A body without `end` broke off.
 //
@@ -31,6 +35,7 @@
 #include <string>
 #include <string_view>
 
+#include "oklog/api/late_matches.h"
 #include "oklog/base/result.h"
 #include "oklog/query/coverage.h"
 #include "oklog/record/batch.h"
@@ -62,6 +67,8 @@ enum class part_kind : std::uint8_t {
   unread = 5,
   covers = 6,
   sums = 7,
+  late_block = 8,
+  late_tally = 9,
 };
 
 struct part_frame {
@@ -71,7 +78,7 @@ struct part_frame {
 
 void append_frame(std::string& out, part_kind kind, std::string_view bytes);
 // REQUIRES: not empty. CPU-heavy: on the pool.
-std::string block_frame(const batch& records);
+std::string block_frame(const batch& records, part_kind kind = part_kind::block);
 // Returns the number of records in the bytes of a `block` frame, or 0 if its header is invalid.
 std::uint32_t records_in_block(std::string_view bytes);
 
@@ -91,6 +98,10 @@ std::optional<ulid> parse_reached(std::string_view bytes);
 // And of a stream's.
 std::string pack_given(std::uint64_t before_ms);
 std::optional<std::uint64_t> parse_given(std::string_view bytes);
+
+// These functions convert a `late_tally` frame. Parsing fails with `corruption`.
+std::string pack_late_tally(const late_tally& tally);
+result<late_tally> parse_late_tally(std::string_view bytes);
 
 // These functions convert the `alive` frame of a response with context lines. Older nodes ignore
 // that frame. Parsing fails with `corruption`.

@@ -247,31 +247,31 @@ std::uint64_t alert_evaluator::count_erased(const std::string& value) const {
   }));
 }
 
-void alert_evaluator::add(const alert_match& m, std::int64_t now) {
+std::optional<std::int64_t> alert_evaluator::add(const alert_match& m, std::int64_t now) {
   const auto ms = static_cast<std::int64_t>(m.id.ms());
   // A replaced timestamp is the start of the minute in which the line arrived. If that is too long
   // ago for a short window, the line counts when it arrives.
   constexpr std::int64_t minute = 60'000;
   const bool rounded_down = !m.stored && !rule_.of_silence() && ms % minute == 0 &&
                             ms + terms_.over_ms + delay_ <= now && now < ms + minute + delay_;
-  if (ms <= wants_from(now) && !rounded_down) {
-    ++late_;
-    return;
-  }
+  std::optional<std::int64_t> too_old;
+  if (ms + terms_.over_ms + delay_ <= now && !rounded_down) too_old = ms;
+  if (ms <= wants_from(now) && !rounded_down) return too_old;
   // A line with a future timestamp counts when it arrives, but not when it is read from storage.
   const bool ahead = ms > latest_time(now);
-  if (ahead && m.stored) return;
+  if (ahead && m.stored) return std::nullopt;
   const ulid counted = rounded_down || (ahead && !rule_.of_silence())
                            ? ulid::make(static_cast<std::uint64_t>(now), m.id.stream(), m.id.seq())
                            : m.id;
   const std::string value = with_replacements(cut_value(m.value));
   watched* w = find_value(value);
-  if (w == nullptr) return;
+  if (w == nullptr) return too_old;
+  if (m.stored && w->window.is_thinned_at(counted, terms_)) return std::nullopt;
   span_set crowded;
   const std::size_t before = w->window.size();
   const bool fresh = w->window.add(counted, terms_, rule_.of_silence() ? nullptr : &crowded);
   ids_ += w->window.size() - before;
-  if (!fresh) return;
+  if (!fresh) return std::nullopt;
   keep_line(*w, m);
   if (rule_.of_silence()) {
     if (is_erased(m.id)) note_recent(value, m.id);
@@ -282,10 +282,12 @@ void alert_evaluator::add(const alert_match& m, std::int64_t now) {
     const alert_key about = "=" + value;
     live_alert& a = alerts_[about];
     a.is.held.add(crowded);
-    if (a.is.held.last().end <= now - delay_) ++late_;
+    const std::int64_t held_to = a.is.held.last().end;
+    if (!too_old && !a.is.fires() && held_to <= now - delay_) too_old = held_to - terms_.over_ms;
     review(about, a, usual(now), now);
   }
   if (ids_ > alert_ids_max) make_room();
+  return too_old;
 }
 
 // Frees memory by dropping the large windows, which have already been evaluated. If that is not

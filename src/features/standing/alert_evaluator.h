@@ -13,6 +13,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -58,7 +59,9 @@ class alert_evaluator final : public alert_source {
   // Records that a value was seen during `when`. Only silence rules with "by" use this.
   void note_value(std::string_view value, time_span when);
 
-  void add(const alert_match& m, std::int64_t now);
+  // If the match is too late to count, returns the timestamp that was too old. This is an earlier
+  // match's timestamp if the two would have fired the alert together.
+  std::optional<std::int64_t> add(const alert_match& m, std::int64_t now);
   // Advances the clock. All matches up to `complete_to` must have been added. If that time is more
   // than `delay` ago, `missing` names the nodes that lag. REQUIRES: the stored matches were added.
   void pass_time(std::int64_t now, std::int64_t complete_to,
@@ -95,7 +98,6 @@ class alert_evaluator final : public alert_source {
 
   const alert_rule& rule() const override { return rule_; }
   std::uint64_t count(std::string_view value, std::int64_t now) const;
-  std::uint64_t late() const { return late_; }  // Matches that arrived too late to count.
 
  private:
   struct watched {
@@ -168,7 +170,6 @@ class alert_evaluator final : public alert_source {
   std::size_t line_bytes_ = 0;
   std::size_t values_firing_ = 0;
   bool excess_ = false;  // True if a limit on alerts or values was hit since the last pass.
-  std::uint64_t late_ = 0;
 };
 
 }  // namespace oklog::standing

@@ -38,6 +38,8 @@ inline constexpr std::size_t alert_expected_max = 1000;
 // The maximum number of match IDs that one rule keeps in memory. Each ID takes 16 bytes.
 inline constexpr std::uint64_t alert_ids_max = 2'000'000;
 inline constexpr std::size_t alert_mutes_max = 100;
+// A rule for new patterns ignores older lines, so that importing old logs does not trigger it.
+inline constexpr duration new_pattern_age_max = std::chrono::hours(1);
 
 // A mute suppresses firing notifications and reminders until it ends.
 struct alert_mute {
@@ -72,6 +74,8 @@ struct alert_rule {
   bool of_silence() const { return fewer_than.has_value(); }
   bool of_shapes() const { return new_within > duration::zero(); }
   bool of_calc() const { return !calc.function.empty(); }
+  // Returns the highest age that a line may have on arrival in order to count (rule K48).
+  duration counted_age() const { return of_shapes() ? new_pattern_age_max : over + delay; }
   // Returns the number of matches that makes a "more_than" rule fire or a "fewer_than" rule quiet.
   std::uint64_t decisive() const { return of_silence() ? *fewer_than : *more_than + 1; }
   // Describes the condition, as in "more than 3 in 5m", "none in 1h" or "patterns not seen in 7d".

@@ -62,8 +62,16 @@ constexpr json_struct shape_memory_json([](auto& f, auto& m) {
   f("reported", m.reported);
   f.optional("seen", m.seen, seen_shape_json);
 });
+constexpr json_struct late_total_json([](auto& f, auto& t) {
+  f("arrived", t.arrived_ms);
+  f("lines", t.lines);
+  f("age", t.age_ms);
+  f("from", t.oldest_ms);
+  f("to", t.newest_ms);
+});
 constexpr json_struct alert_state_json([](auto& f, auto& s) {
   f.optional("alerts", s.alerts, alert_record_json);
+  f.optional("late", s.late, late_total_json);
   f.optional("recent", s.recent);
   f.optional("seen", s.seen, span_codec());
   f.optional("shape_messages", s.shape_messages, alert_record_json);
@@ -141,6 +149,7 @@ void alert_state::merge(const alert_state& other) {
     std::ranges::set_union(recent[value], ids, std::back_inserter(both));
     recent[value] = std::move(both);
   }
+  late.merge(other.late);
 }
 
 bool alert_state::drop_erased(const erased_records& list) {

@@ -4,6 +4,7 @@
 // (features/standing/node/state_journal.h). This code does no I/O.
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -68,6 +69,21 @@ inline bool was_told_firing(std::uint64_t told) {
 // Returns the key in alert_record::told for the receiver at this address.
 std::string target_key(const std::string& address);
 
+// Sums up the matches that arrived too late to count. Times are in Unix milliseconds.
+struct late_total {
+  std::int64_t arrived_ms = 0;  // When the last of these lines arrived.
+  std::uint64_t lines = 0;
+  std::int64_t age_ms = 0;     // The highest age that any of them had on arrival.
+  std::int64_t oldest_ms = 0;  // The range of their timestamps.
+  std::int64_t newest_ms = 0;
+
+  // Keeps the more recent total.
+  void merge(const late_total& other) {
+    if (*this < other) *this = other;
+  }
+  friend auto operator<=>(const late_total&, const late_total&) = default;
+};
+
 struct alert_state {
   std::map<alert_key, alert_record, std::less<>> alerts;
   // When each value was first and last seen, in ms. Only silence rules with "by" use this.
@@ -79,6 +95,7 @@ struct alert_state {
   // For silence rules, the IDs of each value's recent matches, in ascending order. These matches
   // still count after their records are erased (rule E16).
   std::map<std::string, std::vector<ulid>, std::less<>> recent = {};
+  late_total late = {};
 
   void merge(const alert_state& other);
   // Removes sample lines and patterns that come from erased records. Returns true if it found any.

@@ -56,20 +56,26 @@ std::uint64_t alert_window::count(std::int64_t at, const window_terms& t) const 
   const auto end = std::lower_bound(begin, ids_.end(), first_of_ms(at + 1));
   auto all = static_cast<std::uint64_t>(end - begin);
   for (const gap& g : gaps_) {
+    const time_span when{ms_of(g.first), ms_of(g.last) + 1};
     const std::int64_t inside =
-        std::min(at + 1, g.when.end) - std::max(at - t.over_ms + 1, g.when.begin);
+        std::min(at + 1, when.end) - std::max(at - t.over_ms + 1, when.begin);
     if (inside <= 0) continue;
-    const auto length = static_cast<double>(g.when.end - g.when.begin);
+    const auto length = static_cast<double>(when.end - when.begin);
     all += static_cast<std::uint64_t>(static_cast<double>(g.left_out) *
                                       static_cast<double>(inside) / length);
   }
   return all;
 }
 
+bool alert_window::is_thinned_at(const ulid& id, const window_terms& t) const {
+  const auto at = std::ranges::lower_bound(gaps_, ms_of(id) / t.over_ms, {}, &gap::stretch);
+  return at != gaps_.end() && at->first <= id && id <= at->last;
+}
+
 void alert_window::forget_before(std::int64_t ms) {
   if (ids_.empty() || ms_of(ids_.front()) >= ms) return;
   ids_.erase(ids_.begin(), std::lower_bound(ids_.begin(), ids_.end(), first_of_ms(ms)));
-  std::erase_if(gaps_, [ms](const gap& g) { return g.when.end <= ms; });
+  std::erase_if(gaps_, [ms](const gap& g) { return ms_of(g.last) < ms; });
   thinned_ = std::min(thinned_, ids_.size());
   if (ids_.capacity() > 4 * ids_.size() + few_ids) ids_.shrink_to_fit();
 }
@@ -82,12 +88,12 @@ void alert_window::leave_out(std::int64_t stretch, const ulid& first, const ulid
                              std::size_t count) {
   const auto at = std::lower_bound(gaps_.begin(), gaps_.end(), stretch,
                                    [](const gap& g, std::int64_t s) { return g.stretch < s; });
-  const time_span when{ms_of(first), ms_of(last) + 1};
   if (at == gaps_.end() || at->stretch != stretch) {
-    gaps_.insert(at, {stretch, when, count});
+    gaps_.insert(at, {stretch, first, last, count});
     return;
   }
-  at->when = {std::min(at->when.begin, when.begin), std::max(at->when.end, when.end)};
+  at->first = std::min(at->first, first);
+  at->last = std::max(at->last, last);
   at->left_out += count;
 }
 

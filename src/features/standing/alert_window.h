@@ -66,6 +66,9 @@ class alert_window {
 
   // Returns the number of matches in (at - over, at], which is an estimate if thin() dropped any.
   std::uint64_t count(std::int64_t at, const window_terms& t) const;
+  // Returns true if thin() has dropped matches around `id`, so add() cannot detect a duplicate.
+  // Such a match affects only count().
+  bool is_thinned_at(const ulid& id, const window_terms& t) const;
   void forget_before(std::int64_t ms);
   bool empty() const { return ids_.empty(); }
   std::size_t size() const { return ids_.size(); }
@@ -78,7 +81,8 @@ class alert_window {
   // Summarizes the matches that thin() dropped from the middle of one interval.
   struct gap {
     std::int64_t stretch = 0;
-    time_span when;
+    ulid first;
+    ulid last;
     std::uint64_t left_out = 0;
   };
   void leave_out(std::int64_t stretch, const ulid& first, const ulid& last, std::size_t count);

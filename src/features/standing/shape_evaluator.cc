@@ -20,6 +20,8 @@ constexpr std::size_t reported_shape_bytes_max = 400;
 constexpr const char* inherited_suffix = "-inherited";
 // The entry with this suffix has no patterns. Its `learns_to` holds `corrections_known_at_`.
 constexpr const char* corrections_suffix = "-fields5";
+// The entry with this suffix has no patterns. Its `read_to` holds `complete_to_`.
+constexpr const char* complete_suffix = "-complete";
 
 std::int64_t as_ms(duration d) {
   return std::chrono::duration_cast<std::chrono::milliseconds>(d).count();
@@ -84,6 +86,10 @@ void shape_evaluator::load_state(const alert_state& before) {
       saved != before.shapes.end()) {
     corrections_known_at_ = saved->second.learns_to;
   }
+  if (const auto saved = before.shapes.find(basis_ + complete_suffix);
+      saved != before.shapes.end()) {
+    complete_to_ = std::max(complete_to_, saved->second.read_to);
+  }
   const auto ours = before.shapes.find(basis_);
   if (ours == before.shapes.end()) return;
   memory_.merge(ours->second);
@@ -142,7 +148,15 @@ std::int64_t shape_evaluator::start_reading(std::int64_t now) {
     note_read(now - window_);
     times_changed_ = true;
   }
-  return memory_.read_to;
+  // The state of an older version has no separate time for gaps.
+  if (complete_to_ == 0) complete_to_ = memory_.read_to;
+  complete_to_ = std::min(std::max(complete_to_, now - window_), memory_.read_to);
+  return complete_to_;
+}
+
+void shape_evaluator::note_complete(std::int64_t at) {
+  if (at / step_ > complete_to_ / step_) times_changed_ = true;
+  complete_to_ = std::max(complete_to_, at);
 }
 
 void shape_evaluator::note_read(std::int64_t at) {
@@ -174,10 +188,11 @@ seen_shape& shape_evaluator::remember(const std::string& id) {
 }
 
 void shape_evaluator::add(std::string_view shape, std::int64_t at, std::int64_t now,
-                          const ulid& line, std::string_view old_shape, bool may_be_old) {
+                          const ulid& line, std::string_view old_shape, bool may_be_old,
+                          bool is_live) {
   if (shape.empty() || (erased_ && erased_->meets(line, line))) return;
   if (!valid_utf8(shape)) {  // The pattern is saved as JSON, which requires valid UTF-8.
-    return add(with_replacements(shape), at, now, line, old_shape, may_be_old);
+    return add(with_replacements(shape), at, now, line, old_shape, may_be_old, is_live);
   }
   if (needs_sweep_) sweep();
   at = std::min(at, now);
@@ -189,7 +204,9 @@ void shape_evaluator::add(std::string_view shape, std::int64_t at, std::int64_t 
   entry.line = line;
   entry.last = rounded_up(at);
   const bool inherited = only_looks_new(old_shape, at);
-  if (const auto from = begins(); from && at >= *from && !inherited && !may_be_old) {
+  std::optional<std::int64_t> from = begins();
+  if (from && is_live) from = std::max(gap_end_, memory_.first_line + as_ms(shapes_learning_time));
+  if (from && at >= *from && !inherited && !may_be_old) {
     entry.new_at = at;
     entry.found = std::max(now, memory_.reported + 1);
     has_unreported_ = true;
@@ -332,6 +349,7 @@ alert_state shape_evaluator::take_changes() {
   if (!std::exchange(times_changed_, false) && changed_shapes_.empty()) return changes;
   if (corrections_known_at_ != 0)
     changes.shapes[basis_ + corrections_suffix].learns_to = corrections_known_at_;
+  if (complete_to_ != 0) changes.shapes[basis_ + complete_suffix].read_to = complete_to_;
   shape_memory& piece = changes.shapes[basis_] = times_of(memory_);
   for (const std::string& id : std::exchange(changed_shapes_, {})) {
     piece.seen.emplace(id, memory_.seen.at(id));
@@ -346,6 +364,7 @@ alert_state shape_evaluator::everything() const {
   if (needs_old_shapes()) all.shapes.emplace(basis_ + inherited_suffix, inherited_);
   if (corrections_known_at_ != 0)
     all.shapes[basis_ + corrections_suffix].learns_to = corrections_known_at_;
+  if (complete_to_ != 0) all.shapes[basis_ + complete_suffix].read_to = complete_to_;
   return all;
 }
 

@@ -1,9 +1,10 @@
 // Decides which line patterns (query/shape.h) are new, for a rule with "new". It does no I/O.
 //
 // A pattern is new if no matching line had it during the rule's look-back period, and it is not
-// similar to a group of known patterns. Lines from before the rule first ran, or from the first day
-// of data, are learned but never reported. New patterns are grouped into at most one message a
-// minute. Each message is a separate alert that fires for an hour and ends without a notification.
+// similar to a group of known patterns. Stored lines from before the rule first ran, and lines from
+// the first day of data, are learned but never reported. New patterns are grouped into at most one
+// message a minute. Each message is a separate alert that fires for an hour and ends without a
+// notification.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +33,7 @@ class shape_evaluator final : public alert_source {
   shape_evaluator(alert_rule rule, std::int64_t now);
 
   // Patterns from before `end`, when a restored cluster was resumed, are learned but not reported.
-  void skip_gap(std::int64_t end) { memory_.learns_to = end; }
+  void skip_gap(std::int64_t end) { memory_.learns_to = gap_end_ = end; }
   // Records the timestamp of the oldest line in the rule's topics, whether or not it matches.
   void note_first_line(std::int64_t at);
   // Returns the time from which patterns can be reported, or nullopt if there are no lines yet.
@@ -41,16 +42,19 @@ class shape_evaluator final : public alert_source {
   std::int64_t start_reading(std::int64_t now);
   // Adds a match with timestamp `at` and ID `line`. Matches arrive roughly in order and may repeat.
   // `may_be_old` means that similar lines may have existed without matching before an upgrade.
+  // `is_live` means that the line has just arrived, so it may be reported even if it is late.
   void add(std::string_view shape, std::int64_t at, std::int64_t now, const ulid& line = {},
-           std::string_view old_shape = {}, bool may_be_old = false);
+           std::string_view old_shape = {}, bool may_be_old = false, bool is_live = false);
   // Call this before start_reading() if version 5 of `field_rules` changed the rule's matches.
   void note_corrected_fields(std::int64_t now);
   // Returns true if add() needs `may_be_old`, which lasts for one look-back period after that.
   bool is_learning_corrections(std::int64_t at) const { return at < corrections_known_at_; }
   // Returns true for one look-back period after an upgrade, when add() also needs `old_shape`.
   bool needs_old_shapes() const { return !inherited_.seen.empty(); }
-  // Records that all matches before `at` have been added.
+  // Records that the matches before `at` have been added, apart from any gaps.
   void note_read(std::int64_t at);
+  // Records that there are no gaps before `at`. start_reading() returns no later time (rule K45).
+  void note_complete(std::int64_t at);
   std::int64_t read_to() const { return memory_.read_to; }
   // Creates a message if one is due.
   void pass_time(std::int64_t now);
@@ -107,6 +111,8 @@ class shape_evaluator final : public alert_source {
   bool needs_sweep_ = false;
   std::size_t added_since_sweep_ = 0;
   std::int64_t now_;
+  std::int64_t gap_end_ = 0;
+  std::int64_t complete_to_ = 0;
   std::int64_t corrections_known_at_ = 0;
   std::int64_t overflowed_at_ = 0;
   std::int64_t message_lost_at_ = 0;

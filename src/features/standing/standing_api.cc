@@ -29,6 +29,14 @@ constexpr json_struct alert_status_json([](auto& f, auto& a) {
   f.optional("shapes", a.shapes);
 });
 
+constexpr json_struct late_status_json([](auto& f, auto& l) {
+  f("lines", l.lines);
+  f("age_s", l.age, in_whole_seconds);
+  f("from", l.from);
+  f("to", l.to);
+  f("arrived", l.arrived);
+});
+
 constexpr json_struct standing_status_json([](auto& f, auto& s) {
   f("kind", s.kind);
   f("name", s.name);
@@ -49,6 +57,8 @@ constexpr json_struct standing_status_json([](auto& f, auto& s) {
   f.optional("paused_by", s.paused_by);
   f.optional("paused_until", s.paused_until);
   f.optional("mutes", s.mutes, standing::alert_mute_json);
+  f.optional("late", s.late, late_status_json);
+  f.optional("late_unchecked", s.late_unchecked);
 });
 
 constexpr json_struct standing_report_json([](auto& f, auto& r) {

@@ -19,6 +19,9 @@
 // patterns, and "begins" gives that time (RFC 3339) once there is a first line. One entry in
 // "alerts" covers the last hour's new patterns. It has their "count" and the latest 20 "shapes".
 //
+// If matches arrived too late for a rule, it has "late":{"lines":N,"age_s":N,"from":RFC 3339,
+// "to":RFC 3339,"arrived":RFC 3339}. With "late_unchecked":true, there may have been more.
+//
 // A paused alert has "paused_by", and "paused_until" if it resumes automatically. A muted alert has
 // "mutes", as in its document. The response has "controls":true if the node supports these keys.
 //
@@ -54,6 +57,15 @@ struct alert_status {
   std::vector<std::string> shapes = {};
 };
 
+// Describes the matches that arrived too late to count.
+struct late_status {
+  std::uint64_t lines = 0;
+  duration age{};  // The highest age that any of them had on arrival.
+  wall_time from;  // The range of their timestamps.
+  wall_time to;
+  wall_time arrived;  // When the last of them arrived.
+};
+
 struct standing_status {
   std::string kind;
   std::string name;
@@ -74,6 +86,8 @@ struct standing_status {
   std::string paused_by = {};
   std::optional<wall_time> paused_until = {};
   std::vector<standing::alert_mute> mutes = {};
+  std::optional<late_status> late = {};
+  bool late_unchecked = false;  // True if some late lines of the last day were not examined.
 };
 
 struct standing_report {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "oklog/api/late_matches.h"
 #include "oklog/env/clock.h"
 #include "oklog/http/responder.h"
 #include "oklog/query/coverage.h"
@@ -21,6 +22,8 @@ struct stream_state {
   std::vector<std::string> late;
   std::uint64_t times_late = 0;
   std::string unfollowed;  // See live_followers::unfollowed().
+  // If the stream requests late lines, this counts the older matches since the last heartbeat.
+  api::late_tally too_old;
 
   coverage with_late() const {
     coverage all = covered;

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "node/query/late_filter.h"
 #include "oklog/base/backoff.h"
 #include "oklog/query/other_reading.h"
 #include "oklog/query/record_writer.h"
@@ -229,7 +230,8 @@ env::awaitable<void> live_followers::follow(std::string address, follower& f) {
 // again, for more (rule K32).
 env::awaitable<result<api::part_answer>> live_followers::connect(std::string address, query asked) {
   for (bool widened = false;; widened = true) {
-    CO_TRY_LET(auto answer, co_await api::ask_live(http::client(env_), address, asked));
+    CO_TRY_LET(auto answer,
+               co_await api::ask_live(http::client(env_), address, asked, into_.late_request()));
     CO_TRY_LET(const auto first, co_await answer.next());
     if (!first) co_return fail(errc::corruption, "the beginning of its response is missing");
     CO_TRY_LET(const answer_summary said, parse_summary(first->bytes));
@@ -246,7 +248,7 @@ env::awaitable<result<>> live_followers::read(std::string address, follower& f) 
   const duration away = env_.clock.boot() - resumed.heard;
   bool clock_known = !f.history;
   asked.from = resumed.since;
-  asked.from_given = f.history;
+  asked.from_given = f.history && !into_.late_request().omits_recent();
   f.history = true;  // the next time
   CO_TRY_LET(auto answer, co_await connect(address, std::move(asked)));
   f.tried = true;
@@ -254,6 +256,7 @@ env::awaitable<result<>> live_followers::read(std::string address, follower& f) 
   if (std::exchange(f.lost, false)) note_gap(address, resumed.since);
   if (const auto since = std::exchange(f.joined_since, std::nullopt)) {
     into_.note_missed(with_late_lines(*since));
+    into_.note_missed_late(newest_late_ms());
   }
   while (true) {
     CO_TRY_LET(auto frame, co_await answer.next());
@@ -273,17 +276,24 @@ env::awaitable<result<>> live_followers::read(std::string address, follower& f) 
       CO_TRY_LET(const auto part, api::parse_unread(frame->bytes));
       note_unread(address, part);
     }
-    if (frame->kind != api::part_kind::block) continue;
+    if (frame->kind == api::part_kind::late_tally) {
+      CO_TRY_LET(const api::late_tally tally, api::parse_late_tally(frame->bytes));
+      into_.add_tally(tally);
+    }
+    const bool is_late = frame->kind == api::part_kind::late_block;
+    if (frame->kind != api::part_kind::block && !is_late) continue;
     const auto decode = [&] { return decode_block(frame->bytes, text_check::frame); };
     CO_TRY_LET(batch records, co_await env::offload(env_.loop, decode));
     if (records.empty()) continue;
-    f.at = {shortly_before(records.min().ms()), env_.clock.boot()};
-    into_.push(std::make_shared<const batch>(std::move(records)));
+    if (!is_late) f.at = {shortly_before(records.min().ms()), env_.clock.boot()};
+    into_.push(std::make_shared<const batch>(std::move(records)), is_late);
   }
 }
 
 void live_followers::note_unread(const std::string& address, const api::unread_part& part) {
-  if (part.kind == gap_kind::late_lines) {
+  if (part.kind == gap_kind::late_lines && into_.late_request().is_set()) {
+    into_.note_unchecked(newest_late_ms());  // The ingester's version cannot send late lines.
+  } else if (part.kind == gap_kind::late_lines) {
     late_.insert(address);
     ++times_late_;
   } else if (skipped_.size() < skipped_max) {
@@ -299,6 +309,10 @@ ulid live_followers::with_late_lines(const ulid& since) const {
   return std::min(since, std::max(oldest, late_floor_));
 }
 
+std::uint64_t live_followers::newest_late_ms() const {
+  return timestamp_at_age(env_.clock.now(), live_age_max);
+}
+
 // After a reconnect the ingester resends what it still has. The stream queries the stores for the
 // rest, as far back as gap_max.
 void live_followers::note_gap(const std::string& address, const ulid& since) {
@@ -306,6 +320,7 @@ void live_followers::note_gap(const std::string& address, const ulid& since) {
   const auto most = static_cast<std::uint64_t>(gap_max.count());
   const ulid from = std::max(since, ulid::lowest(now > most ? now - most : 0));
   into_.note_missed(since == from ? with_late_lines(from) : from);
+  into_.note_missed_late(newest_late_ms());
   if (since == from || skipped_.size() >= skipped_max) return;
   skipped_.insert("ingester " + address + " could not be reached from " + format_ulid_time(since) +
                   " to " + format_ulid_time(from) +

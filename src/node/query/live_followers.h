@@ -30,13 +30,13 @@ inline constexpr std::size_t skipped_max = 64;
 
 class live_followers {
  public:
-  // The stream begins now. `into` outlives it.
+  // The stream begins now. `into` outlives it, and determines which late lines are requested.
   live_followers(env::environment env, const membership& members, query q, live_watcher& into);
   ~live_followers();
 
   // After an interruption, also queries for lines that arrived during it with older timestamps, as
   // far back as the stream's start, or as q.from if `has_history` is true. This reads up to ten
-  // minutes of lines again, so it is only for a stream that removes the duplicates.
+  // minutes of lines again, so the stream or its reader must remove the duplicates.
   void include_late_lines(bool has_history) { late_floor_ = has_history ? q_.from : begun_.since; }
   // Until its task is stopped; then no connection is left.
   env::awaitable<void> run(env::event& changed);
@@ -75,6 +75,7 @@ class live_followers {
   void note_unread(const std::string& address, const api::unread_part& part);
   void note_gap(const std::string& address, const ulid& since);
   ulid with_late_lines(const ulid& since) const;
+  std::uint64_t newest_late_ms() const;
 
   env::environment env_;
   const membership& members_;

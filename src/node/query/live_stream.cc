@@ -15,6 +15,9 @@ constexpr duration catch_up_again = std::chrono::seconds(1);
 constexpr int catch_up_rounds = 8;  // The most rounds without a pause.
 // A line that a query has found may still arrive from its ingester for this long.
 constexpr duration overlap_time = std::chrono::minutes(1);
+// After a query for missed late lines, a stream pauses for this many times the query's duration.
+constexpr int late_read_pause_factor = 20;
+constexpr duration late_read_pause_min = std::chrono::seconds(5);
 
 // Returns the highest ID that a line can have if it is already stored at this time.
 ulid highest_stored_at(wall_time now) {
@@ -187,15 +190,37 @@ void live_stream::check_unread() {
   retry_due_ = unread_->is_due(expected_coverage_since(unread_->from()), now);
 }
 
+void live_stream::check_missed_late() {
+  const api::late_request& request = watcher_.late_request();
+  const std::uint64_t newest_ms = watcher_.take_missed_late();
+  if (request.omits_recent()) {
+    (void)watcher_.take_missed();
+  } else if (request.age_max > live_age_max && newest_ms != 0) {
+    needs_late_read_ |= newest_ms >= timestamp_at_age(env_.clock.now(), request.age_max);
+  }
+}
+
+// Reads the whole range in which the reader accepts late lines. These queries are spaced out,
+// because an import can cause missed lines for hours (rule K48).
+env::awaitable<result<>> live_stream::read_late_lines(std::size_t memory) {
+  needs_late_read_ = false;
+  const duration age_max = watcher_.late_request().age_max;
+  const ulid oldest = ulid::lowest(timestamp_at_age(env_.clock.now(), age_max));
+  const boot_time begun = env_.clock.boot();
+  const result<> sent = co_await send_since(std::max(oldest, q_.from), memory, true);
+  const boot_time now = env_.clock.boot();
+  const duration pause = std::min<duration>(late_read_pause_factor * (now - begun), age_max / 4);
+  late_read_at_ = now + std::max(pause, late_read_pause_min);
+  co_return sent;
+}
+
 env::awaitable<result<>> live_stream::retry_unread(std::size_t memory) {
   retry_due_ = false;
   query range = q_;
   range.from = unread_->from();
   range.to = unread_->to();
   const coverage expected = expected_coverage_since(range.from);
-  to_.set_retrying(true);
   const result<coverage> found = co_await send_stored(range, memory, true);
-  to_.set_retrying(false);
   if (!found) co_return found.error();
   if (found->state == coverage_state::partial) {
     unread_->add(range.from, range.to, *found, expected, env_.clock.boot());
@@ -210,6 +235,7 @@ env::awaitable<result<>> live_stream::retry_unread(std::size_t memory) {
 // after a network split, an ingester may return before the stores that have its lines.
 env::awaitable<result<>> live_stream::catch_up(std::size_t memory) {
   watcher_.miss_when_full(true);
+  to_.set_retrying(true);
   result<> good;
   if (retry_due_) good = co_await retry_unread(memory);
   for (int round = 0; good && watcher_.missed() && round < catch_up_rounds; ++round) {
@@ -217,6 +243,8 @@ env::awaitable<result<>> live_stream::catch_up(std::size_t memory) {
     if (q_.from_given) from = std::max(from, q_.from);
     good = co_await send_since(from, memory, true);
   }
+  if (good && is_late_read_due()) good = co_await read_late_lines(memory);
+  to_.set_retrying(false);
   watcher_.miss_when_full(reader_ == reader::rule);
   co_return good;
 }
@@ -224,10 +252,11 @@ env::awaitable<result<>> live_stream::catch_up(std::size_t memory) {
 // Packs the batch's matches that have not been sent yet. This runs on the pool. Unless `may_repeat`
 // is true, a line that is older than the stream's memory is taken to be late rather than repeated.
 std::string live_stream::pack_matches(const batch& records, const erased_ptr& erased,
-                                      record_packer& packer, bool may_repeat) {
+                                      record_packer& packer, bool may_repeat, late_filter& ages) {
   std::string piece;
   const batch_candidates& among = watcher_.candidates();
   const bool all_known = for_matches(q_, erased, records, among, [&](const record_view& r) {
+    if (!ages.admit(r.id)) return;
     const bool uncertain = may_repeat && sent_.may_have_forgotten(r.id);
     if (!is_fresh(r)) return;
     if (uncertain) note_uncertain(r.id, r.id);
@@ -249,15 +278,18 @@ env::awaitable<result<>> live_stream::send_live(
     const bool stopped = co_await env::is_cancelled();
     if (stopped || watcher_.overrun()) break;
     std::string piece;
-    if (records) {
+    late_filter ages(watcher_.late_request(), watcher_.is_late(), env_.clock.now());
+    if (records && ages.needs_search(*records)) {
       const erased_ptr erased = from_.matches.erased();
       const bool overlaps = watcher_.missed() || env_.clock.boot() < overlap_until_;
       const bool may_repeat = overlaps && skips_forgotten();
-      const auto match = [&] { piece = pack_matches(*records, erased, *packer, may_repeat); };
+      const auto match = [&] { piece = pack_matches(*records, erased, *packer, may_repeat, ages); };
       co_await env::offload(env_.loop, match, to_.packs_on());
+      watcher_.add_tally(ages.too_old());
     }
     if (!piece.empty()) good = co_await to_.write(piece);
     check_unread();
+    check_missed_late();
     if (good && has_work()) {
       to_.send_keep_alives(true);
       good = co_await on_missed();
@@ -266,7 +298,9 @@ env::awaitable<result<>> live_stream::send_live(
     const bool has_new_gap = unread_ && !reported_unread;
     reported_unread = unread_.has_value();
     if (!good || !(has_new_gap || to_.heartbeat_due(env_.clock.boot()))) continue;
-    piece = to_.heartbeat(env_.clock.boot(), state());
+    stream_state is = state();
+    is.too_old = watcher_.take_tally();
+    piece = to_.heartbeat(env_.clock.boot(), is);
     if (!piece.empty()) good = co_await to_.write(piece);
   }
   co_return good;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "node/query/data_searcher.h"
+#include "node/query/late_filter.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
 #include "oklog/query/batch_sieve.h"
@@ -24,7 +25,13 @@ class part_writer final : public batch_sink {
   part_writer(env::environment env, http::responder& out, duration alive_every);
 
   env::awaitable<result<>> begin(const answer_summary& pinned);
-  env::awaitable<result<>> put(batch records) override;
+  env::awaitable<result<>> put(batch records) override {
+    return put_block(std::move(records), api::part_kind::block);
+  }
+  env::awaitable<result<>> put_block(batch records, api::part_kind kind);
+  env::awaitable<result<>> put_tally(const api::late_tally& tally) {
+    return write(api::part_kind::late_tally, api::pack_late_tally(tally));
+  }
   env::awaitable<result<>> unread(api::unread_part part) override;
   env::awaitable<result<>> put_sums(std::string packed) override {
     return write(api::part_kind::sums, std::move(packed));
@@ -77,8 +84,8 @@ env::awaitable<result<>> part_writer::begin(const answer_summary& pinned) {
   co_return sent;
 }
 
-env::awaitable<result<>> part_writer::put(batch records) {
-  const auto pack = [&] { return api::block_frame(records); };
+env::awaitable<result<>> part_writer::put_block(batch records, api::part_kind kind) {
+  const auto pack = [&] { return api::block_frame(records, kind); };
   std::string frame = co_await env::offload(env_.loop, pack);
   co_return co_await write_frame(std::move(frame));
 }
@@ -143,9 +150,11 @@ env::awaitable<void> part_writer::give_up() {
   out_.abort();
 }
 
-batch matching(const query& q, const batch& records, const batch_candidates& among) {
+batch matching(const query& q, const batch& records, const batch_candidates& among,
+               late_filter& ages) {
   batch found;
   (void)for_matches(q, q.erased, records, among, [&](record_view r) {
+    if (!ages.admit(r.id)) return;
     if (!q.labels) r.labels = nullptr;  // Labels are sent only on request.
     found.add(r);
   });
@@ -170,6 +179,78 @@ class late_notes {
   std::uint64_t said_ = 0;
   boot_time said_at_{};
 };
+
+// Sends late matches and their tally to a stream that has requested them. The rate is limited, so
+// that a large import is not copied to every rule. Skipped matches are reported as unchecked.
+class late_sender {
+ public:
+  late_sender(part_writer& to, live_watcher& watcher) : to_(to), watcher_(watcher) {}
+
+  env::awaitable<result<>> send(batch matches, boot_time now) {
+    busy_until_ = std::max(busy_until_, now);
+    if (busy_until_ - now > burst) {
+      watcher_.note_unchecked(matches.max().ms());
+      co_return result<>{};
+    }
+    busy_until_ += time_per_byte * static_cast<std::int64_t>(matches.bytes());
+    co_return co_await to_.put_block(std::move(matches), api::part_kind::late_block);
+  }
+
+  env::awaitable<result<>> send_tally(boot_time now) {
+    if (now < next_tally_) co_return result<>{};
+    const api::late_tally tally = watcher_.take_tally();
+    if (tally.empty()) co_return result<>{};
+    next_tally_ = now + tally_interval;
+    co_return co_await to_.put_tally(tally);
+  }
+
+ private:
+  // These allow 1 MB a second after the first 30 MB.
+  static constexpr duration time_per_byte = std::chrono::microseconds(1);
+  static constexpr duration burst = std::chrono::seconds(30);
+  static constexpr duration tally_interval = std::chrono::seconds(1);
+
+  part_writer& to_;
+  live_watcher& watcher_;
+  boot_time busy_until_{};
+  boot_time next_tally_{};
+};
+
+// Sends the matches of new batches until the other node disconnects or cannot keep up.
+env::awaitable<void> send_new_matches(env::environment env, local_data& local, query& q,
+                                      live_watcher& watcher, part_writer& to,
+                                      const http::responder& out) {
+  late_notes notes;
+  late_sender late(to, watcher);
+  result<> sent;
+  while (sent && !out.cancelled()) {
+    to.note_progress();
+    const auto records = co_await watcher.next_within(api::stream_alive_every);
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped || watcher.overrun()) break;
+    const bool is_late = records && watcher.is_late();
+    late_filter ages(watcher.late_request(), is_late, env.clock.now());
+    batch found;
+    if (records && ages.needs_search(*records)) {
+      q.erased = local.erasures().listed();
+      const auto match = [&] { found = matching(q, *records, watcher.candidates(), ages); };
+      co_await env::offload(env.loop, match);
+      watcher.add_tally(ages.too_old());
+    }
+    if (!found.empty() && is_late) {
+      sent = co_await late.send(std::move(found), env.clock.boot());
+    } else if (!found.empty()) {
+      sent = co_await to.put(std::move(found));
+    }
+    if (sent) sent = co_await notes.say(to, watcher, env.clock.boot());
+    if (sent) sent = co_await late.send_tally(env.clock.boot());
+    if (records && !is_late) {
+      to.note_given(records->min().ms());
+    } else if (watcher.is_idle()) {
+      to.note_given(watcher.looked_before_ms(env.clock.now(), env.clock.boot()));
+    }
+  }
+}
 
 }  // namespace
 
@@ -365,7 +446,8 @@ env::awaitable<void> peer_queries::answer_pin(api::pin_ask what, http::responder
 
 // The watcher starts in the same loop iteration in which the history is pinned. The batch that is
 // open at that time is sent again when it is sealed, and the other node deduplicates it by ID.
-env::awaitable<void> peer_queries::answer_live(query q, http::responder& out) {
+env::awaitable<void> peer_queries::answer_live(query q, api::late_request late,
+                                               http::responder& out) {
   if (streams_ >= stream_parts_max) {
     co_await slots_.refuse(out, too_many_streams);
     co_return;
@@ -385,6 +467,7 @@ env::awaitable<void> peer_queries::answer_live(query q, http::responder& out) {
   const scoped_count streaming(streams_);
   live_watcher watcher(live_, env_.loop, slots_.limits().stream_queue);
   watcher.ask_only(what.q);
+  watcher.request_late(late);
   watcher.on_overrun([&out] { out.abort(); });
   what.q.erased = local_.erasures().listed();
   pinned_data p;
@@ -408,24 +491,7 @@ env::awaitable<void> peer_queries::answer_live(query q, http::responder& out) {
   to.note_given(missed ? missed->ms() : static_cast<std::uint64_t>(pinned_at));
   if (sent) sent = co_await to.say_given();
   if (missed) sent = fail(errc::unavailable, "lines arrived faster than the client read them");
-  late_notes late;
-  while (sent) {
-    to.note_progress();
-    const auto records = co_await watcher.next_within(api::stream_alive_every);
-    const bool stopped = co_await env::is_cancelled();
-    if (stopped || watcher.overrun()) break;
-    batch found;
-    if (records) {
-      what.q.erased = local_.erasures().listed();
-      const auto match = [&] { found = matching(what.q, *records, watcher.candidates()); };
-      co_await env::offload(env_.loop, match);
-    }
-    if (!found.empty()) sent = co_await to.put(std::move(found));
-    if (sent) sent = co_await late.say(to, watcher, env_.clock.boot());
-    to.note_given(records ? records->min().ms()
-                          : watcher.looked_before_ms(env_.clock.now(), env_.clock.boot()));
-    if (out.cancelled()) break;
-  }
+  if (sent) co_await send_new_matches(env_, local_, what.q, watcher, to, out);
   co_await to.give_up();
 }
 

@@ -29,7 +29,7 @@ class peer_queries final : public api::part_service, public api::pin_service {
                                    http::responder& out) override;
   env::awaitable<void> answer_costs(api::part_ask what, api::half h, std::string name,
                                     http::responder& out) override;
-  env::awaitable<void> answer_live(query q, http::responder& out) override;
+  env::awaitable<void> answer_live(query q, api::late_request late, http::responder& out) override;
   // REQUIRES: the node has a store.
   env::awaitable<void> answer_pin(api::pin_ask what, http::responder& out) override;
 

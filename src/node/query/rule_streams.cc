@@ -36,6 +36,7 @@ class rule_writer final : public stream_writer {
   bool heartbeat_due(boot_time now) const override { return heartbeats_.due(now); }
   std::string heartbeat(boot_time now, const stream_state& is) override {
     unfollowed_ = is.unfollowed;
+    too_old_.merge(is.too_old);
     return heartbeats_.frame(now, is);
   }
 
@@ -45,6 +46,7 @@ class rule_writer final : public stream_writer {
   const env::lane on_;
   frame_heartbeats heartbeats_;
   std::string unfollowed_;
+  api::late_tally too_old_;
   bool retrying_ = false;
 };
 
@@ -67,6 +69,7 @@ env::awaitable<result<>> rule_writer::write(std::string_view frames) {
       CO_TRY_LET(piece.said, parse_summary(frame->bytes));
       piece.past_given = true;
       piece.unfollowed = unfollowed_;
+      piece.too_old = std::exchange(too_old_, {});
     }
     CO_TRY(co_await take_(piece));
   }
@@ -89,6 +92,8 @@ class rule_streams::relay {
         env_(owner.env_),
         tasks_(env_.loop) {
     watcher.miss_when_full(true);
+    watcher.request_late({.age_max = api::any_age});
+    others.include_late_lines(true);
     feed.limit(owner.limits_.stream_shared);
     tasks_.spawn(feed.screen(env_.loop));
     tasks_.spawn(others.run(owner.members_.changed()));
@@ -111,14 +116,26 @@ class rule_streams::relay {
       if (const auto from = watcher.take_missed()) {
         for (live_watcher* rule : rules) rule->note_missed(*from);
       }
+      const api::late_tally tally = watcher.take_tally();
+      if (const std::uint64_t newest_ms = watcher.take_missed_late(); newest_ms != 0) {
+        for (live_watcher* rule : rules) {
+          rule->note_missed_late(newest_ms);
+          rule->add_tally(tally);
+        }
+      }
       const auto records = co_await watcher.next_within(relay_wait);
       const bool stopped = co_await env::is_cancelled();
       if (stopped) co_return;
-      if (records) feed.publish(records, dated(*records), env_.clock.boot());
+      if (!records) continue;
+      if (watcher.is_late()) {
+        feed.publish_late(records);
+      } else {
+        feed.publish(records, dated(*records), env_.clock.boot());
+      }
     }
   }
 
-  // The ingesters have already dropped late lines, using their own clocks.
+  // The ingesters have already separated the late lines, using their own clocks.
   static wall_time dated(const batch& records) {
     return from_unix_ms(static_cast<std::int64_t>(records.min().ms()));
   }
@@ -153,22 +170,24 @@ std::size_t rule_streams::separate_max() const {
   return std::min({share, separate_rules_max, limits_.streams});
 }
 
-env::awaitable<result<>> rule_streams::follow(query q, const taker& take) {
+env::awaitable<result<>> rule_streams::follow(query q, api::late_request late, const taker& take) {
   q = endless(std::move(q));
   q.labels = true;
   q.without_audit = q.without_audit || !std::ranges::binary_search(q.topics, audit_topic);
   const wall_time from = from_unix_ms(static_cast<std::int64_t>(q.from.ms()));
   turn first(turns_for(env_.clock.now() - from));
   CO_TRY(co_await first.wait());
-  if (separate_ < separate_max()) co_return co_await follow_separately(q, take, first);
-  co_return co_await follow_shared(q, take, first);
+  if (separate_ < separate_max()) co_return co_await follow_separately(q, late, take, first);
+  co_return co_await follow_shared(q, late, take, first);
 }
 
-env::awaitable<result<>> rule_streams::follow_separately(const query& q, const taker& take,
-                                                         turn& first) {
+env::awaitable<result<>> rule_streams::follow_separately(const query& q, api::late_request late,
+                                                         const taker& take, turn& first) {
   const scoped_count counted(separate_);
   live_watcher watcher(live_, env_.loop, limits_.stream_queue);
+  watcher.request_late(late);
   live_followers others(env_, members_, q, watcher);
+  others.include_late_lines(true);
   rule_writer to(env_.loop, take, env::lane::prompt);
   const live_stream::inputs from{local_, matches_, watcher, watcher, &others};
   live_stream stream(env_, from, q, live_stream::reader::rule, to);
@@ -180,11 +199,12 @@ env::awaitable<result<>> rule_streams::follow_separately(const query& q, const t
   co_return ended;
 }
 
-env::awaitable<result<>> rule_streams::follow_shared(const query& q, const taker& take,
-                                                     turn& first) {
+env::awaitable<result<>> rule_streams::follow_shared(const query& q, api::late_request late,
+                                                     const taker& take, turn& first) {
   if (!relay_) relay_ = std::make_shared<relay>(*this);
   const std::shared_ptr<relay> shared = relay_;
   live_watcher watcher(shared->feed, env_.loop, limits_.stream_queue);
+  watcher.request_late(late);
   // Use the search lane, because this many rules could otherwise delay ingestion.
   rule_writer to(env_.loop, take, env::lane::search);
   const live_stream::inputs from{local_, matches_, watcher, shared->watcher, &shared->others};
@@ -208,7 +228,7 @@ env::awaitable<result<>> rule_streams::run(live_stream& stream, turn& first) {
 }
 
 env::awaitable<result<>> rule_streams::catch_up(live_stream& stream) {
-  turn mine(short_queries_);
+  turn mine(turns_for(stream.catch_up_span()));
   CO_TRY(co_await mine.wait());
   co_return co_await stream.catch_up(limits_.rule_matches());
 }

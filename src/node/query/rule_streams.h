@@ -18,15 +18,17 @@ class rule_streams final : public rule_source {
   rule_streams(env::environment env, const local_data& local, const match_sources& matches,
                live_feed& live, membership& members, const memory_limits& limits);
 
-  env::awaitable<result<>> follow(query q, const taker& take) override;
+  env::awaitable<result<>> follow(query q, api::late_request late, const taker& take) override;
   turns& turns_for(duration span) override;
 
  private:
   class relay;
 
   std::size_t separate_max() const;
-  env::awaitable<result<>> follow_separately(const query& q, const taker& take, turn& first);
-  env::awaitable<result<>> follow_shared(const query& q, const taker& take, turn& first);
+  env::awaitable<result<>> follow_separately(const query& q, api::late_request late,
+                                             const taker& take, turn& first);
+  env::awaitable<result<>> follow_shared(const query& q, api::late_request late, const taker& take,
+                                         turn& first);
   env::awaitable<result<>> run(live_stream& stream, turn& first);
   env::awaitable<result<>> catch_up(live_stream& stream);
 

@@ -8,7 +8,6 @@
 #include <string>
 
 #include "features/standing/alert_rule.h"
-#include "features/standing/only_topic.h"
 #include "features/standing/sample_text.h"
 #include "oklog/api/call.h"
 #include "oklog/api/saved_question.h"
@@ -19,7 +18,6 @@
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
 #include "oklog/http/client.h"
-#include "oklog/loss/report.h"
 #include "oklog/output/notify.h"
 #include "oklog/query/coverage.h"
 #include "oklog/query/line_groups.h"
@@ -129,8 +127,6 @@ constexpr duration follow_least = std::chrono::seconds(1);
 constexpr duration follow_most = std::chrono::seconds(15);
 // A stream is considered broken after this much silence, because it sends a heartbeat every 5 s.
 constexpr duration silent_most = std::chrono::seconds(12);
-// A broken stream resumes from this many milliseconds earlier, because lines can arrive late.
-constexpr std::int64_t lines_late_most = 60'000;
 constexpr std::size_t missing_named = 5;
 constexpr std::size_t values_of_line_max = 64;
 
@@ -255,8 +251,7 @@ alert_feed::alert_feed(env::environment env, feed_setup with, standing::alert_ev
       by_field_(!evaluator.rule().by.empty()),
       by_(grouping_by(evaluator.rule().by)),
       over_(ms_of(evaluator.rule().over)),
-      delay_(ms_of(evaluator.rule().delay)),
-      follow_from_(evaluator.wants_from(unix_ms(env.clock.now()))) {}
+      delay_(ms_of(evaluator.rule().delay)) {}
 
 env::awaitable<void> alert_feed::prepare() {
   const bool expects_values = evaluator_.rule().of_silence() && by_field_;
@@ -355,26 +350,26 @@ env::awaitable<result<>> alert_feed::find_list() {
 env::awaitable<result<>> alert_feed::follow_once() {
   CO_TRY(co_await find_list());
   CO_TRY_LET(query q, api::parse_question(evaluator_.rule().question, list_));
-  q.from = ulid::lowest(static_cast<std::uint64_t>(std::max<std::int64_t>(0, follow_from_)));
+  const std::int64_t from = std::max<std::int64_t>(0, evaluator_.wants_from(now()));
+  q.from = ulid::lowest(static_cast<std::uint64_t>(from));
   q.from_given = true;
   for (const std::string& name : output::template_fields(evaluator_.rule().body_template)) {
     template_fields_.try_emplace(name, name, q.extracted);
   }
   q.labels = by_field_ || !template_fields_.empty();
-  const std::int64_t begun = now();
-  const rule_source::taker taker = [&](const rule_piece& piece) { return hear(piece, begun); };
-  co_return co_await with_.lines.follow(std::move(q), taker);
+  const api::late_request late = late_request_for(evaluator_.rule());
+  const rule_source::taker taker = [&](const rule_piece& piece) { return hear(piece); };
+  co_return co_await with_.lines.follow(std::move(q), late, taker);
 }
 
-env::awaitable<result<>> alert_feed::hear(const rule_piece& piece, std::int64_t begun) {
+env::awaitable<result<>> alert_feed::hear(const rule_piece& piece) {
   heard_at_ = env_.clock.boot();
   with_.sight.note(piece);
+  with_.late.add(piece.too_old);
   const bool stored = !live_ || piece.retried;
   if (piece.records) co_await take(*piece.records, stored);
   if (piece.past_given && piece.said) {
     past_given_ = true;
-    if (!again_)
-      follow_from_ = std::max(follow_from_, (live_ ? now() : begun) - lines_late_most - delay_);
     live_ = true;
     note_coverage(piece.said->covered);
   }
@@ -401,20 +396,17 @@ env::awaitable<void> alert_feed::take(const batch& records, bool stored) {
   } else {
     read();
   }
-  const std::uint64_t late_before = evaluator_.late();
+  api::late_tally late;
+  const ulid* last_late = nullptr;  // A line with several values has several consecutive matches.
   for (const found_match& m : found.all) {
     if (with_.ignored.contains(m.text)) continue;
     const standing::sample_fields* fields = found.fields.empty() ? nullptr : &found.fields[m.id];
-    evaluator_.add({m.id, m.value, m.text, stored, fields}, at);
+    const auto too_old = evaluator_.add({m.id, m.value, m.text, stored, fields}, at);
+    if (!too_old || stored || (last_late != nullptr && *last_late == m.id)) continue;
+    last_late = &m.id;
+    late.merge({1, static_cast<std::uint64_t>(*too_old), m.id.ms()});
   }
-  if (!stored && evaluator_.late() > late_before) {
-    loss::report(env_, "alert_lines_late",
-                 {.subject = with_.name,
-                  .lines = evaluator_.late() - late_before,
-                  .topic = standing::only_topic(evaluator_.rule().question),
-                  .from = from_unix_ms(static_cast<std::int64_t>(records.min().ms())),
-                  .to = from_unix_ms(static_cast<std::int64_t>(records.max().ms()))});
-  }
+  with_.late.add(late);
   without_field_ += found.without;
   with_.changed.notify();
 }
@@ -481,7 +473,6 @@ env::awaitable<void> alert_feed::confirm_silence() {
   }
   if (evaluator_.confirm(counted->lines, now())) co_return;
   // The stream missed some lines, so read the whole window again.
-  follow_from_ = evaluator_.wants_from(now());
   again_ = true;
   ask_at_ = env_.clock.boot() + ask_after;
 }

@@ -40,7 +40,7 @@ class alert_feed final : public alert_input {
   duration behind() const;
   env::awaitable<result<>> find_list();
   env::awaitable<result<>> follow_once();
-  env::awaitable<result<>> hear(const rule_piece& piece, std::int64_t begun);
+  env::awaitable<result<>> hear(const rule_piece& piece);
   env::awaitable<void> take(const batch& records, bool stored);
   void note_coverage(const coverage& covered);
   env::awaitable<void> evaluate();
@@ -59,7 +59,6 @@ class alert_feed final : public alert_input {
   std::map<std::string, field_name> template_fields_;
   const std::int64_t over_;
   const std::int64_t delay_;
-  std::int64_t follow_from_;
   std::int64_t complete_to_ = 0;
   bool past_given_ = false;  // True once the stored matches have been read.
   bool live_ = false;        // True if the stream has caught up.

@@ -1,6 +1,7 @@
 // An input supplies an alert's evaluator with matches and the time, on the event loop thread only.
 #pragma once
 
+#include "features/standing/node/late_record.h"
 #include "features/standing/node/rule_sight.h"
 #include "features/standing/own_lines.h"
 #include "features/standing/standing_api.h"
@@ -19,6 +20,7 @@ struct feed_setup {
   // After a clock jump, the input must stop evaluating, because the job is about to restart.
   const env::clock_steps& steps;
   standing::own_lines& ignored;
+  late_record& late;
   std::string name;  // The name of the rule.
 };
 

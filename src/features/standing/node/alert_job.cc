@@ -73,6 +73,7 @@ class alert_job final : public standing_job {
         sight_(env.clock),
         steps_(env.clock, job_clock_step_min),
         own_lines_(who_.name),
+        late_(env, who_.name, evaluator_.rule()),
         replaced_(find_replaced(env, how, who_, changed_)) {}
   ~alert_job() override { clear_gauges(); }
 
@@ -119,6 +120,7 @@ class alert_job final : public standing_job {
   rule_sight sight_;
   env::clock_steps steps_;
   standing::own_lines own_lines_;
+  late_record late_;
   duration step_before_{};  // The clock jump that ended the previous job.
   std::unique_ptr<alert_input> feed_;
   std::vector<std::unique_ptr<alert_sender>> senders_;
@@ -167,7 +169,8 @@ env::awaitable<void> alert_job::send_after_replaced(alert_sender& sender) {
 }
 
 std::unique_ptr<alert_input> alert_job::make_feed() {
-  const feed_setup with{lines_, client_, own_api_, changed_, sight_, steps_, own_lines_, who_.name};
+  const feed_setup with{lines_, client_,    own_api_, changed_, sight_,
+                        steps_, own_lines_, late_,    who_.name};
   if (shapes_) return std::make_unique<shape_feed>(env_, with, *shapes_);
   if (evaluator_.rule().of_calc()) return std::make_unique<calc_feed>(env_, with, counts_.value());
   return std::make_unique<alert_feed>(env_, with, counts_.value(), lists_);
@@ -234,6 +237,7 @@ env::awaitable<bool> alert_job::load_state() {
         const auto some = standing::alert_state::decode(piece);
         if (some) {
           evaluator_.load_state(*some);
+          late_.load(some->late);
         } else {
           env_.log.error(
               "part of an alert's saved state cannot be read: notifications may be sent again",
@@ -285,6 +289,7 @@ env::awaitable<void> alert_job::save_state() {
   if (step_before_ < duration::zero()) co_await write_whole();
   for (;;) {
     unwritten_.merge(evaluator_.take_changes());
+    unwritten_.late.merge(late_.take_changes(stopping_));
     const bool any = !(unwritten_ == standing::alert_state());
     bool good = true;
     if (any) good = co_await write_changes();
@@ -320,7 +325,9 @@ env::awaitable<bool> alert_job::write_changes() {
 }
 
 env::awaitable<void> alert_job::write_whole() {
-  std::string whole = evaluator_.everything().encode();
+  standing::alert_state state = evaluator_.everything();
+  state.late = late_.total();
+  std::string whole = state.encode();
   whole_bytes_ = whole.size();
   (void)co_await journal_.replace(std::move(whole));
 }
@@ -367,6 +374,7 @@ api::standing_status alert_job::status() const {
     s.to += (s.to.empty() ? "" : ", ") + output::shown(address);
   }
   if (feed_) feed_->describe(s);
+  late_.describe(s);
   const auto is_unjudged = [](const api::alert_status& a) { return a.state == "unjudged"; };
   auto blind = sight_.unjudged();
   if (blind && std::ranges::none_of(s.alerts, is_unjudged)) s.alerts.push_back(std::move(*blind));

@@ -15,7 +15,7 @@ namespace oklog::node {
 namespace {
 
 constexpr duration shapes_evaluated_every = std::chrono::seconds(1);
-// Streams deliver lines up to ten minutes late, so a new stream starts that much earlier.
+// The saved position lags by this much, because most late lines arrive within ten minutes.
 constexpr std::int64_t shapes_late_ms = 600'000;
 constexpr std::int64_t shapes_trouble_shown_ms = 86'400'000;
 
@@ -112,24 +112,30 @@ env::awaitable<result<>> shape_feed::follow_once() {
   begin_query_at(q, evaluator_.start_reading(now()));
   const std::int64_t begun = now();
   const rule_source::taker taker = [&](const rule_piece& piece) { return hear(piece, begun); };
-  CO_TRY(co_await with_.lines.follow(std::move(q), taker));
+  const api::late_request late = late_request_for(evaluator_.rule());
+  CO_TRY(co_await with_.lines.follow(std::move(q), late, taker));
   co_return fail(errc::closed, "the stream has ended");
 }
 
 env::awaitable<result<>> shape_feed::hear(const rule_piece& piece, std::int64_t begun) {
   with_.sight.set_learning(!live_ && !piece.past_given);
   with_.sight.note(piece);
-  if (piece.records) co_await take(*piece.records);
+  with_.late.add(piece.too_old);
+  const bool is_live = live_ && !piece.retried;
+  if (piece.records) co_await take(*piece.records, is_live);
   if (!piece.past_given || !piece.said) co_return result<>{};
-  evaluator_.note_read((live_ ? now() : begun) - shapes_late_ms);
+  const std::int64_t reached = live_ ? now() : begun;
+  evaluator_.note_read(reached - shapes_late_ms);
   live_ = true;
   const coverage& covered = piece.said->covered;
   const bool partial = covered.state == coverage_state::partial && !covered.missing.empty();
   trouble_ = partial ? "some nodes did not respond: " + covered.missing.front().text : "";
+  if (!partial)
+    evaluator_.note_complete(unix_ms(from_unix_ms(reached) - standing::new_pattern_age_max));
   co_return result<>{};
 }
 
-env::awaitable<void> shape_feed::take(const batch& records) {
+env::awaitable<void> shape_feed::take(const batch& records, bool is_live) {
   const bool with_old = evaluator_.needs_old_shapes();
   const bool with_corrections = evaluator_.is_learning_corrections(now());
   const auto read = [&] {
@@ -138,8 +144,8 @@ env::awaitable<void> shape_feed::take(const batch& records) {
   const std::vector<dated_shape> all = co_await env::offload(env_.loop, read);
   const std::int64_t at = now();
   for (const dated_shape& line : all)
-    evaluator_.add(line.shape, line.at, at, line.line, line.old_shape, line.is_corrected);
-  // Stored lines arrive in time order, so reading can resume from this point after a restart.
+    evaluator_.add(line.shape, line.at, at, line.line, line.old_shape, line.is_corrected, is_live);
+  // Stored lines arrive in time order, so this shows how far the rule has caught up.
   if (!live_ && !all.empty()) evaluator_.note_read(std::min(all.front().at, at - shapes_late_ms));
 }
 

@@ -25,7 +25,7 @@ class shape_feed final : public alert_input {
   env::awaitable<result<>> find_first_line();
   env::awaitable<result<>> follow_once();
   env::awaitable<result<>> hear(const rule_piece& piece, std::int64_t begun);
-  env::awaitable<void> take(const batch& records);
+  env::awaitable<void> take(const batch& records, bool is_live);
   env::awaitable<void> evaluate();
   std::string trouble() const;
   std::int64_t now() const { return unix_ms(env_.clock.now()); }

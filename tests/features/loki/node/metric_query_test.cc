@@ -114,7 +114,9 @@ class ingester_without_series final : public api::part_service {
                               http::responder& out) override {
     return refuse(out);
   }
-  awaitable<void> answer_live(query, http::responder& out) override { return refuse(out); }
+  awaitable<void> answer_live(query, api::late_request, http::responder& out) override {
+    return refuse(out);
+  }
   awaitable<void> answer_costs(api::part_ask, api::half, std::string,
                                http::responder& out) override {
     return refuse(out);

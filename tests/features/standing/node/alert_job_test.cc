@@ -88,7 +88,7 @@ class lines_over_api final : public node::rule_source {
  public:
   explicit lines_over_api(one_node& n) : n_(n), turns_(n.world.loop(), 1) {}
 
-  awaitable<result<>> follow(query q, const taker& take) override {
+  awaitable<result<>> follow(query q, api::late_request, const taker& take) override {
     const http::client client(n_.client.env());
     CO_TRY_LET(auto stream, co_await api::follow_records(client, n_.api(), std::move(q)));
     while (true) {
