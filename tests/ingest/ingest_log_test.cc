@@ -295,6 +295,36 @@ TEST_CASE("ingest log: R5 a lease runs out unless it is read on, and its late co
   CHECK(h.next()->id == got->id);
 }
 
+TEST_CASE("K50: only an awaited segment is marked for the store, and gets a short first lease",
+          "[ingest]") {
+  sim::disk disk;
+  harness h(disk);
+  REQUIRE(h.open());
+  h.send("awaited\n");
+  h.write_and_flush();
+  h.log->hurry(h.log->written_through());
+  h.send("other\n");
+  h.write_and_flush();
+  const auto awaited = h.next();
+  const auto other = h.next();
+  REQUIRE(awaited);
+  REQUIRE(other);
+  CHECK(h.log->begin_read(awaited->id, h.boot()).awaited);
+  CHECK_FALSE(h.log->begin_read(other->id, h.boot()).awaited);
+  h.pass(14s);
+  CHECK_FALSE(h.log->begin_expire(h.boot()));
+  h.pass(1s);
+  auto job = h.log->begin_expire(h.boot());
+  REQUIRE(job);
+  job->run();
+  REQUIRE(h.log->end_move(std::move(*job)));
+  const auto again = h.next();
+  REQUIRE(again);
+  CHECK(again->id == awaited->id);
+  h.pass(44s);
+  CHECK_FALSE(h.log->begin_expire(h.boot()));
+}
+
 TEST_CASE("ingest log: R5 a lease that ran out is twice as long the next time", "[ingest]") {
   sim::disk disk;
   harness h(disk);

@@ -1,0 +1,86 @@
+// Tests how soon a cluster acknowledges lines that must be replicated, and how it handles failures.
+#include <catch2/catch.hpp>
+
+#include "node/session_peer.h"
+#include "node/whole_nodes.h"
+
+namespace oklog::node_test::replicated_acks {
+namespace {
+
+using namespace std::chrono_literals;
+
+void start_cluster(whole_nodes& nodes) {
+  for (node::config& config : nodes.config) config.in.min_ack = session::promise::replicated;
+  nodes.start_all();
+  REQUIRE(nodes.all_see(nodes.config.size()));
+  nodes.world.run_for(20s);  // The stores have now admitted each other.
+}
+
+bool has_queued_segments(whole_nodes& nodes) {
+  return nodes.metric(0, "oklog_ingest_unconsumed_segments") != "0";
+}
+
+}  // namespace
+
+TEST_CASE("K50: a healthy cluster replicates a push or a session's line in about a second",
+          "[node]") {
+  whole_nodes nodes(3);
+  start_cluster(nodes);
+  duration began = nodes.world.elapsed();
+  CHECK(nodes.post(0, "/ingest/lines", "pushed\n") == 200);
+  CHECK(nodes.world.elapsed() - began < 2s);
+
+  session_peer agent(nodes.world, nodes.client_env(), {nodes.host(0).ip(), 7652});
+  began = nodes.world.elapsed();
+  REQUIRE(agent.say("OKLOG/2 ack=replicated\nforwarded\n"));
+  REQUIRE(agent.hears("ACK 1\n"));
+  CHECK(nodes.world.elapsed() - began < 2s);
+
+  nodes.kill(0);
+  const std::string stored = nodes.get(1, "/store/query?from=1h");
+  CHECK(stored.find("pushed") != std::string::npos);
+  CHECK(stored.find("forwarded") != std::string::npos);
+}
+
+TEST_CASE("K50: stores still collect other segments for three seconds, which delays no push",
+          "[node]") {
+  whole_nodes nodes(3);
+  start_cluster(nodes);
+  REQUIRE(nodes.post(0, "/ingest/lines", "earlier push\n") == 200);
+  REQUIRE(nodes.send(0, "nobody waits for this line\n"));
+  nodes.world.run_for(2500ms);
+  CHECK_FALSE(has_queued_segments(nodes));  // The segment has not been flushed yet.
+  nodes.world.run_for(1s);
+  CHECK(has_queued_segments(nodes));
+
+  SECTION("without a push") {
+    nodes.world.run_for(2s);
+    CHECK(has_queued_segments(nodes));
+    nodes.world.run_for(2s);
+    CHECK_FALSE(has_queued_segments(nodes));
+  }
+  SECTION("with a push") {
+    const duration began = nodes.world.elapsed();
+    CHECK(nodes.post(0, "/ingest/lines", "later push\n") == 200);
+    CHECK(nodes.world.elapsed() - began < 2s);
+  }
+}
+
+TEST_CASE("K50: a push that was written just before a store failed is stored once after a retry",
+          "[node]") {
+  whole_nodes nodes(2);
+  start_cluster(nodes);
+  nodes.kill(1);
+  CHECK(nodes.post(0, "/ingest/lines", "needle\n") == 503);
+  CHECK(nodes.metric(0, "oklog_ingest_writer_records_written_total") == "1");
+  nodes.world.run_for(30s);
+  CHECK(nodes.post(0, "/ingest/lines", "needle\n") == 503);
+
+  REQUIRE(nodes.start(1));
+  REQUIRE(nodes.all_see(2));
+  nodes.world.run_for(20s);
+  CHECK(nodes.post(0, "/ingest/lines", "needle\n") == 200);
+  CHECK(nodes.metric(0, "oklog_ingest_writer_records_written_total") == "1");
+}
+
+}  // namespace oklog::node_test::replicated_acks
