@@ -52,7 +52,7 @@ class one_of {
 // The timeouts use 503, because many log shippers do not retry after 408.
 inline constexpr refusal slow_head{503, "the request headers took too long to arrive"};
 inline constexpr refusal no_room{503, "too many large requests are in progress; try again later"};
-inline constexpr refusal slow_body{503, "the request body arrived too slowly"};
+inline constexpr refusal slow_body{503, "the request body stalled or arrived too slowly"};
 
 // Each connection has one of these.
 class admission {

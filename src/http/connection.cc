@@ -7,6 +7,7 @@
 #include "http/append_now.h"
 #include "http/http2_connection.h"
 #include "oklog/base/text.h"
+#include "oklog/base/upload_pace.h"
 
 namespace oklog::http {
 
@@ -141,6 +142,11 @@ env::awaitable<bool> connection::serve_one() {
     std::string().swap(req.body);
     room.reset();
   };
+  // A large push occupies shared memory until its sender has read the response.
+  if (room && match.found->needs == scope::write &&
+      (refused || req.body.size() > limits_.body_bytes)) {
+    how.send_stall = std::min(how.send_stall, upload_pace::pause_max);
+  }
   responder out(env_, *stream_, how);
   const one_of<responder*> answering(state_.answers, &out);
   if (match.nearest) {
@@ -215,8 +221,9 @@ env::awaitable<std::optional<refusal>> connection::read_body(request_decoder& de
         co_await env::with_timeout(env_.loop, limits_.head_wait, "100-continue", std::move(op));
     if (!sent) co_return hung_up;
   }
-  const boot_time started = env_.clock.boot();
   std::uint64_t received = in_.size();
+  upload_pace pace(limits_.body_grace, limits_.body_rate);
+  pace.note_bytes(received);
   for (;;) {
     std::size_t taken = 0;
     refused = decoder.body(in_, taken, body);
@@ -224,14 +231,15 @@ env::awaitable<std::optional<refusal>> connection::read_body(request_decoder& de
     if (room == nullptr) decoder.discard_body();
     if (room != nullptr && !room->grow_to(received)) co_return no_room;
     if (refused || !decoder.has_body()) co_return refused;
-    const duration earned = std::chrono::seconds(received / limits_.body_rate);
-    const auto got =
-        co_await fill(started + std::max(limits_.body_grace, earned), append_bytes_max);
+    const boot_time waiting_since = env_.clock.boot();
+    const auto got = co_await fill(waiting_since + pace.left(), append_bytes_max);
     if (!got && got.error().code == errc::timeout) {
       co_return slow_body;
     }
     if (!got || *got == 0) co_return hung_up;
     received += *got;
+    pace.note_wait(env_.clock.boot() - waiting_since);
+    pace.note_bytes(*got);
   }
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "http/append_now.h"
+#include "oklog/base/upload_pace.h"
 
 namespace oklog::http {
 namespace {
@@ -20,6 +21,8 @@ struct http2_connection::exchange {
   exchange(http2_connection& on, request head)
       : req(std::move(head)),
         started(on.env_.clock.boot()),
+        pace(on.limits_.body_grace, on.limits_.body_rate),
+        paced_until(started),
         place(on.state_.http2_streams, on.limits_.http2.node_streams),
         node_room(std::in_place, on.state_.body_bytes, on.limits_.bodies_bytes),
         connection_room(std::in_place, on.body_bytes_, on.limits_.http2.bodies_bytes),
@@ -37,8 +40,15 @@ struct http2_connection::exchange {
     connection_room.reset();
   }
 
+  void note_progress(boot_time now, std::size_t bytes) {
+    pace.note_wait(now - std::exchange(paced_until, now));
+    pace.note_bytes(bytes);
+  }
+
   request req;
   boot_time started;
+  upload_pace pace;
+  boot_time paced_until;  // The time up to which `pace` has counted the wait.
   router::match match;
   std::uint64_t body_bytes_max = 0;
   std::optional<refusal> refused;
@@ -132,6 +142,7 @@ void http2_connection::on_body(stream_id id, std::string_view bytes) {
     call.refuse(no_room);
   } else {
     call.req.body.append(bytes);
+    call.note_progress(env_.clock.boot(), bytes.size());
   }
 }
 
@@ -289,12 +300,11 @@ env::awaitable<void> http2_connection::receive_request(exchange& call) {
   if (state_.keeper != nullptr) co_await state_.keeper->prepare(call.req);
   if (const auto refused = door_.admit(call.req, call.match, true)) call.refuse(*refused);
   while (!call.ended && !call.refused && !call.reset && !tasks_.stopping()) {
-    const duration earned = std::chrono::seconds(call.req.body.size() / limits_.body_rate);
-    const duration left = call.started + std::max(limits_.body_grace, earned) - env_.clock.boot();
-    if (left <= duration::zero()) {
+    call.note_progress(env_.clock.boot(), 0);
+    if (call.pace.has_expired()) {
       call.refuse(slow_body);
     } else {
-      co_await call.changed.wait_for(left);
+      co_await call.changed.wait_for(call.pace.left());
     }
   }
   if (!call.ended || call.refused) co_return;

@@ -225,6 +225,7 @@ env::awaitable<result<bool>> fluent_connection::read_more() {
     held_.resize(at + (n ? *n : 0));
     if (n && at == 0) begun_ = env_.clock.boot();
     if (n && who_) who_->who.note(*n);
+    if (n) pace_.note_bytes(*n);
     const bool none = !n && n.error().code == errc::busy;
     const bool any = held_.size() > before;
     if (!n && !none && any) co_return true;  // Keep the bytes that arrived before a reset.
@@ -243,14 +244,20 @@ env::awaitable<result<>> fluent_connection::until_readable() {
     duration patience = idle_wait;
     if (!held_.empty()) patience = message_wait - (env_.clock.boot() - begun_);
     if (!sender_.parts.empty()) patience = std::min(patience, intake::fluent_parts::patience);
+    if (has_place_) patience = std::min(patience, pace_.left());
+    const boot_time waiting_since = env_.clock.boot();
     auto waiting = shared_.places->wait(from_);
     const auto ready = co_await env::with_timeout(env_.loop, std::max(patience, duration::zero()),
                                                   "the rest of a message", std::move(waiting));
+    if (has_place_) pace_.note_wait(env_.clock.boot() - waiting_since);
     const bool late = !ready && ready.error().code == errc::timeout;
     if (!late) co_return ready;
     put_lines(sender_.parts.take_old(env_.clock.boot()));
     const bool begun = !held_.empty() && env_.clock.boot() - begun_ >= message_wait;
     if (begun) co_return ready;
+    if (pace_.has_expired()) {
+      co_return fail(errc::timeout, "a large message stalled or arrived too slowly");
+    }
   }
 }
 
@@ -384,6 +391,7 @@ env::awaitable<result<>> fluent_connection::until_place() {
 void fluent_connection::give_place_back() {
   if (!has_place_) return;
   has_place_ = false;
+  pace_ = {};
   --shared_.large;
   shared_.freed.notify();
 }

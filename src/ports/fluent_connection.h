@@ -10,6 +10,7 @@
 #include "node/ingest/input_stats.h"
 #include "node/intake/inlet.h"
 #include "oklog/base/seldom.h"
+#include "oklog/base/upload_pace.h"
 #include "oklog/env/event.h"
 #include "oklog/intake/fluent.h"
 #include "oklog/intake/fluent_json.h"
@@ -81,6 +82,7 @@ class fluent_connection {
   boot_time begun_{};  // When the incoming message's first byte arrived.
   intake::fluent_sender sender_;
   bool has_place_ = false;
+  upload_pace pace_;  // Applies while the connection has a large-message slot.
 };
 
 }  // namespace oklog::node

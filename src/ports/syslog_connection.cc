@@ -20,6 +20,8 @@ constexpr std::size_t syslog_first_bytes_max = 4096;
 constexpr std::size_t syslog_turn_bytes_max = syslog_read_bytes;
 // Limits the total size of incomplete messages across all connections to a port.
 constexpr std::size_t held_bytes_max = std::size_t{128} * 1024 * 1024;
+// Smaller incomplete messages may wait indefinitely, because even 4,096 of them fit in that limit.
+constexpr std::size_t unpaced_bytes_max = held_bytes_max / 4096;
 constexpr duration relp_answer_wait = std::chrono::minutes(1);  // The time limit for a write.
 
 constexpr std::string_view relp_accepted = "200 OK";
@@ -82,12 +84,20 @@ env::awaitable<bool> syslog_connection::run() {
 env::awaitable<result<>> syslog_connection::until_readable() {
   std::function<bool()> answered = [this] { return !busy_; };
   auto waiting = shared_.places->wait(from_, std::move(answered));
-  const std::optional<boot_time> deadline = syslog_.deadline();
+  const boot_time waiting_since = env_.clock.boot();
+  const bool is_paced = held_ > unpaced_bytes_max;
+  std::optional<boot_time> deadline = syslog_.deadline();
+  if (is_paced) {
+    deadline = std::min(deadline.value_or(boot_time::max()), waiting_since + pace_.left());
+  }
   if (!deadline) co_return co_await std::move(waiting);
-  const duration left = std::max(*deadline - env_.clock.boot(), duration(1));
+  const duration left = std::max(*deadline - waiting_since, duration(1));
   const auto ready = co_await env::with_timeout(env_.loop, left, "a separator", std::move(waiting));
-  if (!ready && ready.error().code == errc::timeout) co_return result<>{};
-  co_return ready;
+  if (is_paced) pace_.note_wait(env_.clock.boot() - waiting_since);
+  if (ready || ready.error().code != errc::timeout) co_return ready;
+  if (!pace_.has_expired()) co_return result<>{};
+  // As when the shared buffer is full, run() reports this error and resets the connection.
+  co_return fail(errc::no_space, "a large message stalled or arrived too slowly");
 }
 
 env::awaitable<result<bool>> syslog_connection::read_first_bytes() {
@@ -156,6 +166,7 @@ result<syslog_connection::turn> syslog_connection::read_what_is_there() {
       return fail(errc::conflict, "the sender is using a different protocol");
     }
     t.bytes += *n;
+    pace_.note_bytes(*n);
     if (!all) {
       all.emplace(shared_.to.terms_of(who_->by, who_->who));
       if (*n == shared_.buffer.size()) all->reserve(2 * syslog_read_bytes);
@@ -237,6 +248,7 @@ void syslog_connection::take_rest(bool at_end) {
 
 void syslog_connection::count_held() {
   const std::size_t now = held().size();
+  if (now < held_) pace_ = {};  // The previous message is complete.
   shared_.held_bytes += now - held_;
   held_ = now;
 }

@@ -8,6 +8,7 @@
 
 #include "node/ingest/input_stats.h"
 #include "node/intake/inlet.h"
+#include "oklog/base/upload_pace.h"
 #include "oklog/intake/frames.h"
 #include "oklog/intake/message_reader.h"
 #include "oklog/intake/syslog_stream.h"
@@ -80,8 +81,9 @@ class syslog_connection {
   std::optional<intake::frame_cutter> cutter_;  // Set if `rule_` is.
   intake::syslog_stream syslog_;                // Used if there is no `cutter_`.
   std::size_t held_ = 0;                        // This connection's share of `shared_.held_bytes`.
-  std::string answers_;  // RELP responses to send once the lines are on disk.
+  std::string answers_;      // RELP responses to send once the lines are on disk.
   std::string first_bytes_;  // These were read before the sender was admitted.
+  upload_pace pace_;         // Applies while a large message is incomplete.
   bool has_read_ = false;
   std::string http_refusal_;  // The response for a client that sent an HTTP request.
   bool closing_ = false;      // If true, the connection closes after the pending responses.

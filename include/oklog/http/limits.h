@@ -40,8 +40,9 @@ struct server_limits {
   duration head_wait = std::chrono::seconds(5);  // from a head's first byte to its end: 503
   // Without a byte of a next request: close. Clients that keep connections do so for 90 s.
   duration idle = std::chrono::seconds(150);
-  duration body_grace = std::chrono::seconds(10);  // after it a body must have come at ...
-  std::uint64_t body_rate = 1 << 10;               // ... this many bytes a second overall: 503
+  // These two set the pace that a request body must keep (see base/upload_pace.h): 503.
+  duration body_grace = std::chrono::seconds(10);
+  std::uint64_t body_rate = 1 << 10;  // In bytes per second.
   // Connections by which lines are brought are closed after the next answer, so that a node that is
   // new gets its share.
   duration push_age = std::chrono::minutes(5);
