@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "http/append_now.h"
+#include "http/grpc.h"
 #include "http/http2_connection.h"
 #include "oklog/base/text.h"
 #include "oklog/base/upload_pace.h"
@@ -36,6 +37,7 @@ void peek_request_line(std::string_view head, request& req) {
   if (!m || !head.starts_with('/')) return;
   req.method = *m;
   req.path = head.substr(0, head.find_first_of("? \r\n"));
+  infer_grpc_from_path(req);
 }
 
 }  // namespace

@@ -129,6 +129,21 @@ std::optional<refusal> unwrap_grpc_message(request& call) {
   return std::nullopt;
 }
 
+void infer_grpc_from_path(request& r) {
+  if (r.header("Content-Type") || !r.path.starts_with("/opentelemetry.proto.collector.")) return;
+  r.headers.push_back({"Content-Type", std::string(grpc_type)});
+}
+
+void repeat_grpc_status(whole_response& response) {
+  response.headers.insert(response.headers.end(), response.trailers.begin(),
+                          response.trailers.end());
+  response.trailers.clear();
+  for (const header& h : response.headers) {
+    if (h.name.starts_with("grpc-status") || h.name == "grpc-message")
+      response.trailers.push_back(h);
+  }
+}
+
 whole_response grpc_success(std::string_view message) {
   whole_response response = empty_grpc_response();
   response.body.push_back('\0');

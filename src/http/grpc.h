@@ -21,6 +21,12 @@ bool is_grpc(const request& r);
 // Content-Encoding. Returns a refusal unless the body is exactly one message.
 std::optional<refusal> unwrap_grpc_message(request& call);
 
+// Marks a request as a gRPC call if only its path shows that it is one. Use this for a request
+// whose headers were rejected, and may therefore be incomplete.
+void infer_grpc_from_path(request& r);
+
+// Repeats the status so that it is both in the headers and in the trailers.
+void repeat_grpc_status(whole_response& response);
 whole_response grpc_success(std::string_view message);
 // Returns a response without a body, whose headers carry the equivalent of `http_status`. After a
 // temporary failure, the client is asked to wait for `retry_seconds`.

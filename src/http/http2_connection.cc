@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "http/append_now.h"
+#include "http/grpc.h"
 #include "oklog/base/upload_pace.h"
 
 namespace oklog::http {
@@ -115,6 +116,7 @@ void http2_connection::stop_accepting() {
 }
 
 void http2_connection::on_head(stream_id id, request head, std::optional<refusal> refused) {
+  if (refused) infer_grpc_from_path(head);
   head.remote = stream_.remote();
   head.secure = stream_.secure();
   head.certified_name = stream_.certified_name();

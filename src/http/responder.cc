@@ -64,6 +64,14 @@ void append_chunk(std::string& out, std::string_view bytes) {
   out.append("\r\n").append(bytes).append("\r\n");
 }
 
+void append_last_chunk(std::string& out, const header_list& trailers) {
+  out += "0\r\n";
+  for (const auto& t : trailers) {
+    if (!is_framing(t.name)) append_line(out, t.name, t.value);
+  }
+  out += "\r\n";
+}
+
 bool bodyless(unsigned status) {
   return status == 204 || status == 304;
 }
@@ -164,10 +172,20 @@ env::awaitable<result<>> responder::send_whole(whole_response whole) {
     how_.hand_over(std::move(whole));
     co_return result<>();
   }
-  // Java's gRPC exporter looks for its status in the headers first, and proxies drop trailers.
+  // A gRPC client behind a proxy needs the status in the trailers. Java's exporter looks in the
+  // headers first, which also works through a proxy that drops trailers.
+  repeat_grpc_status(whole);
   headers_ = std::move(whole.headers);
-  headers_.insert(headers_.end(), whole.trailers.begin(), whole.trailers.end());
-  co_return co_await send_http1(whole.status, whole.body);
+  if (how_.http10 || how_.head_only) co_return co_await send_http1(whole.status, whole.body);
+  // There is no Trailer header, because Go's proxies would then send each value twice.
+  state_ = state::streaming;
+  framing_ = "Transfer-Encoding: chunked\r\n";
+  buffer_ = head(whole.status);
+  if (!whole.body.empty()) append_chunk(buffer_, whole.body);
+  append_last_chunk(buffer_, whole.trailers);
+  result<> done = co_await put(buffer_);
+  if (done) state_ = state::complete;
+  co_return done;
 }
 
 env::awaitable<result<>> responder::send_http1(unsigned status, std::string_view body) {
@@ -291,13 +309,7 @@ env::awaitable<result<>> responder::end(header_list trailers) {
   ASSERT(state_ == state::streaming || state_ == state::broken, "end() follows begin()");
   result<> done;
   buffer_.clear();
-  if (!how_.http10 && !upgraded_) {
-    buffer_ = "0\r\n";
-    for (const auto& t : trailers) {
-      if (!is_framing(t.name)) append_line(buffer_, t.name, t.value);
-    }
-    buffer_ += "\r\n";
-  }
+  if (!how_.http10 && !upgraded_) append_last_chunk(buffer_, trailers);
   const bool more = !buffer_.empty() || !owed_.empty();
   if (more || state_ == state::broken || cancelled()) done = co_await put(buffer_);
   if (done) state_ = state::complete;
