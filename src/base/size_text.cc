@@ -28,6 +28,13 @@ std::string bytes_text(std::uint64_t bytes) {
   return scaled_text(bytes, {"B", "kB", "MB", "GB", "TB", "PB", "EB"});
 }
 
+std::string limit_text(std::uint64_t bytes) {
+  constexpr std::uint64_t kib = 1024;
+  if (bytes == 0 || bytes % kib != 0) return with_commas(bytes) + " bytes";
+  if (bytes % (kib * kib) != 0) return with_commas(bytes / kib) + " KiB";
+  return with_commas(bytes / (kib * kib)) + " MiB";
+}
+
 std::string count_text(std::uint64_t n) {
   return scaled_text(n, {"", "k", "M", "G", "T", "P", "E"});
 }

@@ -7,6 +7,7 @@
 #include "http/grpc.h"
 #include "http/strict_head.h"
 #include "oklog/base/error_cause.h"
+#include "oklog/base/size_text.h"
 #include "oklog/http/refusals.h"
 #include "oklog/http/url.h"
 
@@ -114,9 +115,24 @@ std::optional<refusal> admission::admit(request& req, const router::match& match
   return std::nullopt;
 }
 
+std::uint64_t admission::message_bytes_max(const route& to) const {
+  return to.body_bytes_max > 0 ? to.body_bytes_max : limits_.body_bytes;
+}
+
 std::uint64_t admission::body_bytes_max(const request& req, const route& to) const {
-  const std::uint64_t most = to.body_bytes_max > 0 ? to.body_bytes_max : limits_.body_bytes;
-  return is_grpc(req) ? most + grpc_prefix_bytes : most;
+  return message_bytes_max(to) + (is_grpc(req) ? grpc_prefix_bytes : 0);
+}
+
+std::string admission::with_limit(const refusal& refused, const route* to) const {
+  std::string text(refused.sentence);
+  if (refused.status == 413 && to != nullptr) {
+    text += "; the limit is " + limit_text(message_bytes_max(*to));
+  } else if (refused.status == 431) {
+    text += "; a request may have " + std::to_string(limits_.headers) +
+            " headers or gRPC metadata entries, and " + limit_text(limits_.head_bytes) +
+            " in total";
+  }
+  return text;
 }
 
 std::optional<refusal> admission::admit_body(request& req) const {
@@ -135,15 +151,17 @@ responder::options admission::response_options(const request& req) const {
   return how;
 }
 
-env::awaitable<void> admission::refuse(refusal why, method_set allowed, responder& out) const {
+env::awaitable<void> admission::refuse(refusal why, const router::match& match,
+                                       responder& out) const {
   if (why.status == 405) {
     const method_set usual = method::get | method::head | method_set(method::post);
-    out.set("Allow", format(allowed.empty() ? usual : allowed));
+    out.set("Allow", format(match.allowed.empty() ? usual : match.allowed));
   }
   // With Basic, browsers would show their own login dialog instead of the web UI's.
   if (why.status == 401) out.set("WWW-Authenticate", "Bearer realm=\"oklog\"");
   if (!why.code.empty()) out.set(refusal_header, why.code);
-  const auto sent = co_await out.send_error(why.status, why.sentence);
+  const std::string message = with_limit(why, match.nearest);
+  const auto sent = co_await out.send_error(why.status, message);
   if (!sent) env_.log.debug("could not send an error response", {{"error", sent.error().what}});
 }
 

@@ -70,7 +70,7 @@ class admission {
 
   // Returns options that encode responses in the protocol of `req`, which must outlive them.
   responder::options response_options(const request& req) const;
-  env::awaitable<void> refuse(refusal why, method_set allowed, responder& out) const;
+  env::awaitable<void> refuse(refusal why, const router::match& match, responder& out) const;
   // Sends an error if the handler of `found` has ended without a response.
   env::awaitable<void> ensure_response(const route& found, responder& out) const;
   // Records a finished request in the metrics, reports a failure to the server's observer, and logs
@@ -84,6 +84,10 @@ class admission {
   bool is_to_move(const route* to) const;
 
  private:
+  std::uint64_t message_bytes_max(const route& to) const;
+  // Returns the refusal's message, followed by the limit that the request has exceeded, if any.
+  std::string with_limit(const refusal& refused, const route* to) const;
+
   env::environment env_;
   env::endpoint client_;
   const router& routes_;

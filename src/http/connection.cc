@@ -155,7 +155,7 @@ env::awaitable<bool> connection::serve_one() {
     for (const header& h : match.nearest->always) out.set(h.name, h.value);
   }
   if (refused) {
-    co_await door_.refuse(*refused, match.allowed, out);
+    co_await door_.refuse(*refused, match, out);
   } else {
     co_await handle(*match.found, req, out);
   }

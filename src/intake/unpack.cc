@@ -7,6 +7,7 @@
 
 #include "intake/decoders.h"
 #include "oklog/base/ascii.h"
+#include "oklog/base/size_text.h"
 #include "oklog/decode/decoders.h"
 #include "oklog/grep/decoders.h"
 
@@ -14,11 +15,15 @@ namespace oklog::intake {
 namespace {
 
 constexpr const char* all_taken = "too many large requests are in progress; try again later";
-constexpr const char* too_large = "the body is too large after decompression";
 constexpr std::string_view gzip_magic = "\x1f\x8b\x08";
 constexpr std::string_view zstd_magic = "\x28\xb5\x2f\xfd";
 
 constexpr std::size_t first_bytes = std::size_t{64} * 1024;  // In bytes of decompressed text.
+
+error exceeds_unpacked_limit(std::uint64_t bytes_max) {
+  return fail(errc::no_space,
+              "the body is too large after decompression; the limit is " + limit_text(bytes_max));
+}
 
 std::unique_ptr<decode::byte_input> open_packed(std::string_view packing, std::string_view packed) {
   auto from = std::make_unique<memory_input>(packed);
@@ -46,7 +51,7 @@ result<std::string> unpack_snappy(std::string_view packed, std::uint64_t bytes_m
                                   room_share* room) {
   std::size_t size = 0;
   const bool told = snappy::GetUncompressedLength(packed.data(), packed.size(), &size);
-  if (told && size > bytes_max) return fail(errc::no_space, too_large);
+  if (told && size > bytes_max) return exceeds_unpacked_limit(bytes_max);
   if (told && room != nullptr && !room->grow_to(size)) return fail(errc::busy, all_taken);
   std::string out;
   if (told && snappy::Uncompress(packed.data(), packed.size(), &out)) return out;
@@ -94,7 +99,7 @@ result<std::string> unpack(std::string_view packing, std::string_view packed,
     const auto n = text->read(out.data() + size, out.size() - size);
     if (!n) return fail(errc::invalid, "the body is damaged: " + n.error().what);
     size += *n;
-    if (size > bytes_max) return fail(errc::no_space, too_large);
+    if (size > bytes_max) return exceeds_unpacked_limit(bytes_max);
     if (*n > 0) continue;
     out.resize(size);
     return out;

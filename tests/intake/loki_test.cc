@@ -174,7 +174,7 @@ TEST_CASE("loki: a body in the wrong format is rejected entirely, with the reaso
         "the body is not a valid protobuf push request");
   // This body declares an uncompressed size of 4 GiB.
   CHECK(push(loki_format::packed_protobuf, "\xff\xff\xff\xff\x0f").why() ==
-        "the body is too large after decompression");
+        "the body is too large after decompression; the limit is 64 MiB");
   CHECK(push(loki_format::protobuf, "").outcome);
 }
 
