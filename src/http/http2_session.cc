@@ -21,6 +21,10 @@ constexpr std::int32_t connection_window_bytes = 16 << 20;
 // Headers that are too long get a response. Above this multiple of the limit, the session ends,
 // because a few compressed bytes can expand to any amount of work.
 constexpr std::size_t head_excess_factor = 4;
+// nghttp2 ends the session at the start of a header above 64 KiB, and reports only a compression
+// error. Such a header fills its frame, so that error in a frame of this size is attributed to it.
+constexpr std::size_t full_frame_bytes_min = 8 << 10;
+constexpr refusal long_http2_head{431, "the headers are too long"};
 
 std::string_view as_chars(const std::uint8_t* bytes, std::size_t size) {
   return {reinterpret_cast<const char*>(bytes), size};
@@ -29,13 +33,14 @@ std::string_view as_chars(const std::uint8_t* bytes, std::size_t size) {
 // Presents headers in nghttp2's format, with the lower-case names that HTTP/2 requires.
 class http2_fields {
  public:
-  explicit http2_fields(header_list headers) : headers_(std::move(headers)) {
+  explicit http2_fields(header_list headers, std::uint8_t flags = NGHTTP2_NV_FLAG_NONE)
+      : headers_(std::move(headers)) {
     fields_.reserve(headers_.size());
     for (header& h : headers_) {
       h.name = fold_ascii(h.name);
       fields_.push_back({reinterpret_cast<std::uint8_t*>(h.name.data()),
                          reinterpret_cast<std::uint8_t*>(h.value.data()), h.name.size(),
-                         h.value.size(), NGHTTP2_NV_FLAG_NONE});
+                         h.value.size(), flags});
     }
   }
   const nghttp2_nv* data() const { return fields_.data(); }
@@ -45,6 +50,40 @@ class http2_fields {
   header_list headers_;
   std::vector<nghttp2_nv> fields_;
 };
+
+void append_http2_frame(std::string& out, std::uint8_t type, unsigned flags, stream_id id,
+                        std::string_view payload) {
+  for (const unsigned shift : {16U, 8U, 0U}) out += static_cast<char>(payload.size() >> shift);
+  out += static_cast<char>(type);
+  out += static_cast<char>(flags);
+  for (const unsigned shift : {24U, 16U, 8U, 0U}) {
+    out += static_cast<char>(static_cast<std::uint32_t>(id) >> shift);
+  }
+  out += payload;
+}
+
+// Encodes a short response without trailers, for a session that has failed. The headers are
+// literals, so they do not depend on the session's compression state.
+std::string encode_last_response(stream_id id, whole_response response) {
+  const http2_fields fields(std::move(response.headers), NGHTTP2_NV_FLAG_NO_INDEX);
+  nghttp2_hd_deflater* deflater = nullptr;
+  const int outcome = nghttp2_hd_deflate_new(&deflater, NGHTTP2_DEFAULT_HEADER_TABLE_SIZE);
+  ASSERT(outcome == 0, "nghttp2 has memory");
+  std::vector<std::uint8_t> block(nghttp2_hd_deflate_bound(deflater, fields.data(), fields.size()));
+  const ssize_t size =
+      nghttp2_hd_deflate_hd(deflater, block.data(), block.size(), fields.data(), fields.size());
+  nghttp2_hd_deflate_del(deflater);
+  ASSERT(size >= 0, "nghttp2 has memory");
+  unsigned flags = NGHTTP2_FLAG_END_HEADERS;
+  if (response.body.empty()) flags |= NGHTTP2_FLAG_END_STREAM;
+  std::string out;
+  append_http2_frame(out, NGHTTP2_HEADERS, flags, id,
+                     as_chars(block.data(), static_cast<std::size_t>(size)));
+  if (!response.body.empty()) {
+    append_http2_frame(out, NGHTTP2_DATA, NGHTTP2_FLAG_END_STREAM, id, response.body);
+  }
+  return out;
+}
 
 // Collects the headers of a request, which nghttp2 has already checked for invalid characters.
 struct http2_head {
@@ -93,6 +132,14 @@ struct http2_session::impl {
     header_list trailers;
   };
 
+  // A request whose headers were so long that they ended the session. The GOAWAY waits for its
+  // response, because clients retry a request that has none.
+  struct last_request {
+    http2_head head;
+    std::string output = {};  // The GOAWAY, and later the response in front of it.
+    bool responded = false;
+  };
+
   impl(const server_limits& given_limits, listener& given_listener)
       : limits(given_limits), to(given_listener) {}
 
@@ -106,7 +153,9 @@ struct http2_session::impl {
   static int begin_frame(nghttp2_session* /*session*/, const nghttp2_frame_hd* frame, void* self) {
     impl& s = of(self);
     if (frame->type == NGHTTP2_GOAWAY) s.client_is_leaving = true;
-    s.continuations = frame->type == NGHTTP2_CONTINUATION ? s.continuations + 1 : 0;
+    const bool continues = frame->type == NGHTTP2_CONTINUATION;
+    s.continuations = continues ? s.continuations + 1 : 0;
+    s.frames_bytes = (continues ? s.frames_bytes : 0) + frame->length;
     if (s.continuations <= s.limits.http2.continuations) return 0;
     return s.fail_with("the request headers are split into too many frames");
   }
@@ -127,11 +176,11 @@ struct http2_session::impl {
     impl& s = of(self);
     s.head_bytes += name_size + value_size + 4;  // HTTP/1.1 also counts ": " and CR LF.
     if (s.head_bytes > head_excess_factor * s.limits.head_bytes) {
-      return s.fail_with("the headers are too long");
+      return s.fail_with(long_http2_head.sentence);
     }
     if (!s.head) return 0;
     if (s.head_bytes > s.limits.head_bytes) {
-      s.head->refused = refusal{431, "the headers are too long"};
+      s.head->refused = long_http2_head;
     } else {
       s.head->add(as_chars(name, name_size), as_chars(value, value_size), s.limits);
     }
@@ -168,6 +217,12 @@ struct http2_session::impl {
     }
     impl& s = of(self);
     const bool failed = frame->hd.type == NGHTTP2_GOAWAY && frame->goaway.error_code != 0;
+    if (failed && !s.last && s.has_long_head(frame->goaway.error_code)) {
+      s.last = last_request{std::move(*s.head)};
+      s.head.reset();
+      s.terminated = true;
+      if (s.problem.empty()) s.problem = long_http2_head.sentence;
+    }
     // Go's gRPC client closes every connection with a GOAWAY that nghttp2 finds invalid.
     if (failed && s.problem.empty() && !s.client_is_leaving) {
       s.problem = nghttp2_http2_strerror(frame->goaway.error_code);
@@ -201,6 +256,13 @@ struct http2_session::impl {
       }
     }
     return static_cast<ssize_t>(copied);
+  }
+
+  // Returns true if the incomplete headers are too long, given the error that ends the session.
+  bool has_long_head(std::uint32_t error_code) const {
+    if (!head) return false;
+    return head_bytes > limits.head_bytes || frames_bytes > limits.head_bytes ||
+           (error_code == NGHTTP2_COMPRESSION_ERROR && frames_bytes >= full_frame_bytes_min);
   }
 
   void open() {
@@ -248,6 +310,8 @@ struct http2_session::impl {
   std::map<stream_id, open_stream> streams;
   std::optional<http2_head> head;  // HTTP/2 never interleaves the headers of two requests.
   std::size_t head_bytes = 0;
+  std::size_t frames_bytes = 0;  // The size of the latest frame and its continuations.
+  std::optional<last_request> last;
   unsigned continuations = 0;
   bool client_is_leaving = false;
   bool terminated = false;
@@ -278,21 +342,31 @@ void http2_session::receive(std::string_view bytes) {
 }
 
 void http2_session::take_output(std::string& out) {
-  while (true) {
+  std::optional<impl::last_request>& last = impl_->last;
+  while (!last) {
     const std::uint8_t* bytes = nullptr;
     const ssize_t size = nghttp2_session_mem_send(impl_->codec.get(), &bytes);
     impl_->check(size);
     if (size <= 0) return;
-    out.append(as_chars(bytes, static_cast<std::size_t>(size)));
+    (last ? last->output : out).append(as_chars(bytes, static_cast<std::size_t>(size)));
+    if (!last) continue;
+    impl_->to.on_head(last->head.id, std::move(last->head.req), long_http2_head);
+    impl_->to.on_end(last->head.id);
   }
+  if (last->responded) out += std::exchange(last->output, {});
 }
 
 void http2_session::respond(stream_id id, whole_response response) {
+  response.headers.insert(response.headers.begin(), {":status", std::to_string(response.status)});
+  if (std::optional<impl::last_request>& last = impl_->last) {
+    if (id != last->head.id || std::exchange(last->responded, true)) return;
+    last->output.insert(0, encode_last_response(id, std::move(response)));
+    return;
+  }
   const auto found = impl_->streams.find(id);
   if (found == impl_->streams.end() || found->second.responded) return;
   const bool only_headers = response.body.empty() && response.trailers.empty();
   found->second = {true, std::move(response.body), std::move(response.trailers)};
-  response.headers.insert(response.headers.begin(), {":status", std::to_string(response.status)});
   const http2_fields fields(std::move(response.headers));
   const nghttp2_data_provider body{{}, impl::read_response};
   impl_->check(nghttp2_submit_response(impl_->codec.get(), id, fields.data(), fields.size(),
@@ -316,6 +390,7 @@ std::optional<stream_id> http2_session::incomplete_head() const {
 }
 
 bool http2_session::finished() const {
+  if (impl_->last) return impl_->last->responded;
   nghttp2_session* const codec = impl_->codec.get();
   return impl_->terminated ||
          (nghttp2_session_want_read(codec) == 0 && nghttp2_session_want_write(codec) == 0);

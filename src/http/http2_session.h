@@ -23,7 +23,8 @@ class http2_session {
    public:
     virtual ~listener() = default;
     // A request's headers have arrived. If they are not acceptable, `refused` is set and `head`
-    // may be incomplete.
+    // may be incomplete. If they are too long even to be decoded, the session ends as soon as the
+    // request has a response.
     virtual void on_head(stream_id id, request head, std::optional<refusal> refused) = 0;
     virtual void on_body(stream_id id, std::string_view bytes) = 0;
     virtual void on_end(stream_id id) = 0;
