@@ -1,5 +1,6 @@
 // Decodes a JSON ExportLogsServiceRequest. Because clients differ, it accepts both "traceId" and
-// "trace_id", IDs in hex or base64, and 64-bit integers as strings or numbers.
+// "trace_id", IDs in hex or base64, and 64-bit integers as strings or numbers. As in ProtoJSON,
+// a member that is null counts as missing, and unknown members are ignored.
 #include <algorithm>
 #include <charconv>
 
@@ -9,7 +10,9 @@
 #include "intake/otlp_lines.h"
 #include "oklog/base/ascii.h"
 #include "oklog/base/base64.h"
+#include "oklog/base/json.h"
 #include "oklog/base/text.h"
+#include "oklog/base/utf8.h"
 #include "oklog/query/json_line.h"
 
 namespace oklog::intake {
@@ -33,7 +36,28 @@ bool is_number(json_kind kind, std::string_view value) {
   return kind != json_kind::text || all_digits(value.substr(value.starts_with('-') ? 1 : 0));
 }
 
+// Returns true if `text` is a valid JSON string. json_body also accepts control characters, unknown
+// escapes, invalid UTF-8 and a bare NaN.
+bool is_valid_json_string(std::string_view text) {
+  if (!text.starts_with('"')) return false;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (static_cast<unsigned char>(text[at]) < ' ') return false;
+    if (text[at] != '\\') continue;
+    const std::string_view escape = text.substr(++at, 5);
+    const bool is_valid =
+        escape.starts_with('u')
+            ? escape.size() == 5 &&
+                  escape.find_first_not_of("0123456789abcdefABCDEF", 1) == escape.npos
+            : escape.find_first_of("\"\\/bfnrt") == 0;
+    if (!is_valid) return false;
+  }
+  return valid_utf8(text);
+}
+
 enum class stated_kind : std::uint8_t { nothing, text, json, bytes, list, map };
+
+// Stands for the JSON node of a list that is missing, and therefore empty.
+constexpr std::size_t no_elements = ~std::size_t{0};
 
 // An OTLP AnyValue, such as {"intValue":"7"}. A bare scalar is also accepted.
 struct stated_value {
@@ -47,19 +71,35 @@ class otlp_json_reader {
 
   // Returns false if the JSON is not an OTLP logs request. An empty request is valid.
   bool read_resources() {
-    if (json_.all().end == 0) return true;
-    const auto resources = find(json_.all(), "resourcelogs");
-    if (!resources || json_[*resources].kind != json_kind::array) return false;
+    const auto resources = find_or_null(json_.all(), "resourcelogs");
+    if (!resources) return has_only_nulls(json_.all());
+    if (is_null(*resources)) return true;
+    if (json_[*resources].kind != json_kind::array) return false;
     for_each(*resources, [this](std::size_t n) { read_resource(n); });
     return true;
   }
 
  private:
-  std::optional<std::size_t> find(json_body::range in, std::string_view name) {
+  bool is_null(std::size_t node) const { return json_[node].kind == json_kind::null; }
+  bool has_only_nulls(json_body::range in) const {
     for (std::size_t n = in.first; n < in.end; n = json_.next(n)) {
-      if (is_called(json_.name(n), name)) return n;
+      if (!is_null(n)) return false;
     }
-    return std::nullopt;
+    return true;
+  }
+  // Returns a member that is null only if no other spelling of its name has a value.
+  std::optional<std::size_t> find_or_null(json_body::range in, std::string_view name) {
+    std::optional<std::size_t> found;
+    for (std::size_t n = in.first; n < in.end; n = json_.next(n)) {
+      if (!is_called(json_.name(n), name)) continue;
+      if (!is_null(n)) return n;
+      found = n;
+    }
+    return found;
+  }
+  std::optional<std::size_t> find(json_body::range in, std::string_view name) {
+    const auto found = find_or_null(in, name);
+    return found && !is_null(*found) ? found : std::nullopt;
   }
   std::string_view text(json_body::range in, std::string_view name) {
     const auto node = find(in, name);
@@ -67,6 +107,7 @@ class otlp_json_reader {
   }
   template <class Fn>
   void for_each(std::size_t list, Fn fn) {
+    if (list == no_elements) return;
     const json_body::range all = json_.inside(list);
     for (std::size_t n = all.first; n < all.end; n = json_.next(n)) fn(n);
   }
@@ -75,7 +116,7 @@ class otlp_json_reader {
   void for_each_pair(std::size_t list, Fn fn) {
     for_each(list, [&](std::size_t pair) {
       const json_body::range in = json_.inside(pair);
-      const auto value = find(in, "value");
+      const auto value = find_or_null(in, "value");
       if (value) fn(text(in, "key"), *value);
     });
   }
@@ -96,7 +137,8 @@ class otlp_json_reader {
   // `owner` is not empty, it might hold records, so the node is rejected with the reason `why`.
   std::optional<std::size_t> list_in(std::size_t node, std::string_view name,
                                      std::string_view owner, const char* why) {
-    const auto list = find(json_.inside(node), name);
+    const auto list = find_or_null(json_.inside(node), name);
+    if (list && is_null(*list)) return std::nullopt;
     if (list && json_[*list].kind == json_kind::array) return list;
     bool ignored = json_[node].kind != json_kind::object;
     for_each(node, [&](std::size_t n) {
@@ -132,6 +174,7 @@ class otlp_json_reader {
     trace_id_.clear();
     span_id_.clear();
     for_each(node, [&](std::size_t n) {
+      if (is_null(n)) return;
       const std::string_view name = json_.name(n);
       if (is_called(name, "body")) {
         body = n;
@@ -177,21 +220,31 @@ class otlp_json_reader {
     const json_kind kind = json_[any].kind;
     if (kind == json_kind::text) return {stated_kind::text, any};
     if (kind == json_kind::number || kind == json_kind::boolean) return {stated_kind::json, any};
+    if (kind != json_kind::object) return {};
     const json_body::range in = json_.inside(any);
-    if (kind != json_kind::object || in.first == in.end) return {};
-    const std::string_view name = json_.name(in.first);
-    const stated_kind scalar = is_number(json_[in.first].kind, json_.value(in.first))
-                                   ? stated_kind::json
-                                   : stated_kind::text;
-    if (is_called(name, "stringvalue")) return {stated_kind::text, in.first};
-    if (is_called(name, "bytesvalue")) return {stated_kind::bytes, in.first};
+    for (std::size_t n = in.first; n < in.end; n = json_.next(n)) {
+      const stated_value value = read_value_member(n);
+      if (value.kind != stated_kind::nothing) return value;
+    }
+    return {};
+  }
+
+  stated_value read_value_member(std::size_t node) {
+    if (is_null(node)) return {};
+    const std::string_view name = json_.name(node);
+    if (is_called(name, "stringvalue")) return {stated_kind::text, node};
+    if (is_called(name, "bytesvalue")) return {stated_kind::bytes, node};
     for (const char* plain : {"intvalue", "boolvalue", "doublevalue"}) {
-      if (is_called(name, plain)) return {scalar, in.first};
+      if (!is_called(name, plain)) continue;
+      return {
+          is_number(json_[node].kind, json_.value(node)) ? stated_kind::json : stated_kind::text,
+          node};
     }
     const bool map = is_called(name, "kvlistvalue");
     if (!map && !is_called(name, "arrayvalue")) return {};
-    const auto parts = find(json_.inside(in.first), "values");
-    return {map ? stated_kind::map : stated_kind::list, parts.value_or(in.first)};
+    const stated_kind kind = map ? stated_kind::map : stated_kind::list;
+    if (json_[node].kind != json_kind::object) return {kind, node};
+    return {kind, find(json_.inside(node), "values").value_or(no_elements)};
   }
 
   void add(std::string_view name, std::size_t any) {
@@ -238,7 +291,7 @@ class otlp_json_reader {
     if (value.kind == stated_kind::nothing) {
       json_text_ += "null";
     } else if (value.kind == stated_kind::json) {
-      json_text_ += scalar_text(value.node);
+      append_json_scalar(value.node);
     } else if (value.kind == stated_kind::list) {
       json_text_ += '[';
       for_each(value.node, [this](std::size_t n) {
@@ -256,7 +309,29 @@ class otlp_json_reader {
       });
       json_text_ += '}';
     } else {
-      json_text_ += json_.written(value.node);
+      append_json_string(value.node);
+    }
+  }
+
+  // A string of digits stays a string if JSON does not allow it as a number, as with "007".
+  void append_json_scalar(std::size_t node) {
+    const std::string_view text = scalar_text(node);
+    const std::string_view digits = text.substr(text.starts_with('-') ? 1 : 0);
+    if (json_[node].kind == json_kind::text && digits.size() > 1 && digits.starts_with('0')) {
+      append_json_text(json_text_, text);
+    } else {
+      json_text_ += text.empty() ? "null" : text;
+    }
+  }
+
+  // Keeps the sender's spelling if it is valid JSON, even if the node is not a string.
+  void append_json_string(std::size_t node) {
+    const std::string_view written = json_.written(node);
+    const bool is_text = json_[node].kind == json_kind::text;
+    if (is_text ? is_valid_json_string(written) : json::accept(written)) {
+      json_text_ += written;
+    } else {
+      append_json_text(json_text_, is_text ? json_.value(node) : written);
     }
   }
 
