@@ -61,6 +61,7 @@
   USE(offsets_store)                   \
   USE(get_watermark_offsets)           \
   USE(query_watermark_offsets)         \
+  USE(offsets_for_times)               \
   USE(consumer_poll)                   \
   USE(message_destroy)                 \
   USE(message_errstr)                  \

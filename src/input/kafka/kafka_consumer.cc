@@ -142,12 +142,13 @@ void kafka_consumer::complain_of(rd_kafka_error_t* failed) {
   library_.error_destroy(failed);
 }
 
-void kafka_consumer::assign(rd_kafka_topic_partition_list_t& partitions, bool some) {
+void kafka_consumer::assign(rd_kafka_topic_partition_list_t& offered, bool some) {
   const std::string cluster = cluster_id();
-  if (const result<> found = find_places(cluster, partitions); !found) {
-    lost_ = found.error().what;  // The next consumer will retry.
-    partitions.cnt = 0;
-  }
+  const result<> found = find_places(cluster, offered);
+  if (!found) lost_ = found.error().what;  // The next consumer will retry.
+  const kafka_list none(library_.topic_partition_list_new(0),
+                        library_.topic_partition_list_destroy);
+  rd_kafka_topic_partition_list_t& partitions = found ? offered : *none;
   if (some) {
     complain_of(library_.incremental_assign(handle_, &partitions));
   } else {
@@ -358,7 +359,8 @@ void kafka_consumer::read(const rd_kafka_message_t& message) {
   look_for_deleted(at, p, message.offset);
   p.next = at_end ? message.offset : message.offset + 1;
   if (at_end) return;
-  if (checker_.saw(at, landmark_of(library_, message))) note_landmark(at, p);
+  const std::int64_t ms = library_.message_timestamp(&message, nullptr);
+  if (checker_.saw(at, landmark_of(library_, message), ms)) note_landmark(at, p);
   kafka_event news;
   news.of = p.is;
   convert(message, news);

@@ -56,7 +56,7 @@ class kafka_consumer {
   // Stops fetching until resume(), without losing messages. Other events can still be read.
   void pause();
   void resume();
-  // Acts on the checks of the partitions (see kafka_checker). Call this often. It does not wait.
+  // Acts on the checks of the partitions (see kafka_checker). Call this often.
   void check_partitions();
   // Updates the lag of each partition, and checks that the consumer is in its group.
   void look_around();
@@ -79,7 +79,7 @@ class kafka_consumer {
   static void on_error(rd_kafka_t* of, int code, const char* why, void* self);
   static void on_log(const rd_kafka_t* of, int level, const char* where, const char* text);
 
-  void assign(rd_kafka_topic_partition_list_t& partitions, bool some);
+  void assign(rd_kafka_topic_partition_list_t& offered, bool some);
   std::string cluster_id();
   kafka_partition partition_of(const std::string& cluster,
                                const rd_kafka_topic_partition_t& p) const;

@@ -1,11 +1,14 @@
 #include "input/kafka/kafka_probe.h"
 
 #include <array>
+#include <span>
 
 #include "oklog/base/hash.h"
 
 namespace oklog::input {
 namespace {
+
+constexpr int time_lookup_ms = 1000;
 
 const std::vector<kafka_setting> probe_settings = {
     {"enable.auto.commit", "false"},
@@ -76,6 +79,22 @@ void kafka_probe::change(decltype(kafka_library::incremental_assign) how, const 
   library_.error_destroy(failed);
 }
 
+std::map<kafka_place, std::int64_t> kafka_probe::offsets_at(
+    const std::map<kafka_place, std::int64_t>& times) {
+  const kafka_list list(library_.topic_partition_list_new(static_cast<int>(times.size())),
+                        library_.topic_partition_list_destroy);
+  for (const auto& [at, ms] : times) {
+    library_.topic_partition_list_add(list.get(), at.first.c_str(), at.second)->offset = ms;
+  }
+  std::map<kafka_place, std::int64_t> offsets;
+  const auto outcome = library_.offsets_for_times(handle_, list.get(), time_lookup_ms);
+  if (outcome != RD_KAFKA_RESP_ERR_NO_ERROR) return offsets;
+  for (const auto& p : std::span(list->elems, static_cast<std::size_t>(list->cnt))) {
+    if (p.err == RD_KAFKA_RESP_ERR_NO_ERROR) offsets[kafka_place{p.topic, p.partition}] = p.offset;
+  }
+  return offsets;
+}
+
 std::optional<kafka_probe::response> kafka_probe::poll() {
   while (rd_kafka_message_t* const got = library_.consumer_poll(handle_, 0)) {
     std::optional<response> out = read(*got);
@@ -93,7 +112,8 @@ std::optional<kafka_probe::response> kafka_probe::read(const rd_kafka_message_t&
   const kafka_place of{library_.topic_name(message.rkt), message.partition};
   switch (message.err) {
     case RD_KAFKA_RESP_ERR_NO_ERROR:
-      return response{of, landmark_of(library_, message)};
+      return response{of, landmark_of(library_, message),
+                      library_.message_timestamp(&message, nullptr)};
     case RD_KAFKA_RESP_ERR__PARTITION_EOF:
     case RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET:
       return response{of, std::nullopt};

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -27,6 +28,7 @@ class kafka_probe {
     // The first message at or after the requested offset. Empty if there is no such message, or if
     // the offset is out of range.
     std::optional<kafka_landmark> found;
+    std::int64_t ms = 0;  // The timestamp of that message.
   };
 
   // `settings` are the consumer's settings. Fails with `invalid`.
@@ -41,6 +43,9 @@ class kafka_probe {
   void cancel(const kafka_place& of);
   // Returns the next successful fetch without waiting.
   std::optional<response> poll();
+  // Looks up each partition's first offset whose timestamp is at least the given one, or
+  // RD_KAFKA_OFFSET_END if there is none. Waits for up to a second, and omits the failed lookups.
+  std::map<kafka_place, std::int64_t> offsets_at(const std::map<kafka_place, std::int64_t>& times);
   // Returns the latest error, or an empty string.
   const std::string& failure() const { return failure_.text(); }
 
