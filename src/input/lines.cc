@@ -179,7 +179,7 @@ env::awaitable<void> line_input::hand_over_held(sink* to) {
   }
 }
 
-void line_input::report(const sink& to, std::string_view code) const {
+void line_input::report(const sink& to, loss::kind_code code) const {
   const std::string* source = of_.labels ? of_.labels->find(source_label) : nullptr;
   report_loss(env_, to, code, {.subject = source ? *source : "standard input", .topic = of_.topic});
 }

@@ -22,8 +22,9 @@ constexpr std::size_t name_bytes_max = 256;
 // This limits the names and values of an entry together.
 constexpr std::size_t values_bytes_max = 1000;
 
-const kind& kind_of(std::string_view code) {
-  const kind* const k = find_kind(code);
+// The log never stores an entry whose kind is unknown.
+const kind& kind_of(const entry& e) {
+  const kind* const k = find_kind(e.code);
   ASSERT(k != nullptr, "the code is not in the table of kinds");
   return *k;
 }
@@ -51,9 +52,9 @@ void limit_size(entry& e) {
   }
 }
 
-entry entry_of(std::string_view code, event from, wall_time now) {
+entry entry_of(kind_code code, event from, wall_time now) {
   entry e;
-  e.code = kind_of(code).code;
+  e.code = code.row().code;
   e.subject = std::move(from.subject);
   e.topic = std::move(from.topic);
   e.id = static_cast<std::uint64_t>(unix_ms(now));
@@ -87,7 +88,7 @@ bool is_silenced(const entry& e, wall_time since, const std::vector<dismissal>& 
 }
 
 bool is_remembered(const entry& e) {
-  return !e.held && kind_of(e.code).effect != effect::stalled;
+  return !e.held && kind_of(e).effect != effect::stalled;
 }
 
 void log_entry(logger& to, const entry& e, std::uint64_t events) {
@@ -101,17 +102,16 @@ bool dismissal::covers(const entry& e) const {
          (subject.empty() || subject == e.subject || subject == e.host);
 }
 
-void report(const env::environment& env, std::string_view code, event e) {
+void report(const env::environment& env, kind_code code, event e) {
   if (env.losses != nullptr) return env.losses->report(code, std::move(e));
   log_entry(env.log, entry_of(code, std::move(e), env.clock.now()), 1);
 }
 
-void report_end(const env::environment& env, std::string_view code, std::string_view subject) {
+void report_end(const env::environment& env, kind_code code, std::string_view subject) {
   if (env.losses != nullptr) env.losses->report_end(code, subject);
 }
 
-stall::stall(const env::environment& env, std::string_view code)
-    : env_(env), code_(kind_of(code).code) {
+stall::stall(const env::environment& env, kind_code code) : env_(env), code_(code) {
   if (env_.losses != nullptr) env_.losses->stalls_.push_back(this);
 }
 
@@ -204,13 +204,13 @@ void log::count(const entry& e) {
   of_kind.lines.add(static_cast<double>(e.lines));
 }
 
-void log::report(std::string_view code, event from) {
+void log::report(kind_code code, event from) {
   const boot_time now = env_.clock.boot();
   const boot_time since = now - from.lasted;
   const entry e = entry_of(code, std::move(from), env_.clock.now());
   count(e);
   const std::uint64_t events = state_.with([&](state& s) {
-    slot added{e, since, now, now + kind_of(code).ends_after};
+    slot added{e, since, now, now + code.row().ends_after};
     const auto is_same = [&e](const slot& one) { return has_same_subject(one.e, e); };
     const auto known = std::find_if(s.slots.rbegin(), s.slots.rend(), is_same);
     if (known != s.slots.rend() && std::exchange(known->until, {}) > now) {
@@ -241,10 +241,11 @@ void log::report(std::string_view code, event from) {
   if (events > 0) log_entry(env_.log, e, events);
 }
 
-void log::report_end(std::string_view code, std::string_view subject) {
+void log::report_end(kind_code code, std::string_view subject) {
   state_.with([&](state& s) {
     for (slot& one : s.slots) {
-      if (one.e.code == code && one.e.subject == subject && one.e.agent.empty()) one.until = {};
+      if (one.e.code == code.row().code && one.e.subject == subject && one.e.agent.empty())
+        one.until = {};
     }
   });
 }
@@ -327,7 +328,7 @@ std::vector<entry> log::entries() {
     entry& e = s.e;
     e.ongoing = s.until > env_.clock.boot();
     e.lasted = e.ongoing ? s.heard - s.since : duration::zero();
-    const auto& threshold = kind_of(e.code).problem_after;
+    const auto& threshold = kind_of(e).problem_after;
     e.problem = e.ongoing && !s.silenced && threshold && e.lasted >= *threshold;
     const bool is_recent = is_remembered(e) && env_.clock.now() - e.last <= remembered_for;
     if (e.ongoing || is_recent) all.push_back(std::move(e));
@@ -361,7 +362,7 @@ env::awaitable<void> log::open(std::string dir) {
 env::awaitable<void> log::tick() {
   const boot_time now = env_.clock.boot();
   for (stall* holder : stalls_) {
-    const duration threshold = kind_of(holder->code_).problem_after.value_or(duration::zero());
+    const duration threshold = holder->code_.row().problem_after.value_or(duration::zero());
     std::uint64_t due = 0;
     entry example;
     for (auto& [subject, held] : holder->subjects_) {

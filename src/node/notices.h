@@ -1,5 +1,5 @@
 // Defines the warnings ("attention") and notes ("notes") that a node can report in /-/status,
-// except for those about lost or stalled lines, which are in loss/kinds.cc.
+// except for those about lost or stalled lines, which are in loss/kind_table.h.
 //
 // Never change a code or its placeholder names, because the web UI uses them to translate and sort
 // messages. The English text may be reworded. Add each new code here, in tests/data/node_codes.json

@@ -140,7 +140,7 @@ struct access_status {
   std::vector<held_sender> held_back;         // senders over their limit
 };
 
-// A warning or a note. Nodes make them from the tables in node/notices.h and loss/kinds.cc.
+// A warning or a note. Nodes make them from the tables in node/notices.h and loss/kind_table.h.
 struct notice {
   using value_map = named_values;
 

@@ -12,6 +12,7 @@
 #include "oklog/env/task_group.h"
 #include "oklog/env/time_zones.h"
 #include "oklog/input/input.h"
+#include "oklog/loss/kinds.h"
 
 namespace oklog::input {
 
@@ -46,7 +47,7 @@ class line_input final : public input {
   std::uint64_t date(std::string_view record, bool continuation);
   env::awaitable<void> hand_over(piece p, sink* to);
   env::awaitable<void> hand_over_held(sink* to);
-  void report(const sink& to, std::string_view code) const;
+  void report(const sink& to, loss::kind_code code) const;
 
   struct held_piece {
     std::string text;

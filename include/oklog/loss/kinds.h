@@ -1,5 +1,4 @@
-// Describes every kind of loss and stall. Log lines, metrics, the status and the manual's table are
-// all generated from this table, which is in kinds.cc.
+// Describes a kind of loss or stall, and looks kinds up in the table, which is in kind_table.h.
 #pragma once
 
 #include <optional>
@@ -32,6 +31,8 @@ struct kind {
   // A condition that is reported as a series of events ends after this much time without one.
   duration ends_after = std::chrono::minutes(1);
 };
+
+struct kind_code;  // A code that was checked at compile time (kind_table.h).
 
 std::span<const kind> all_kinds();
 // Returns null for an unknown code, which a newer node or agent may send.

@@ -57,8 +57,8 @@ class log {
   void set_dismissals(std::vector<dismissal> all);
 
   // These are thread-safe, and are described in report.h.
-  void report(std::string_view code, event e);
-  void report_end(std::string_view code, std::string_view subject);
+  void report(kind_code code, event e);
+  void report_end(kind_code code, std::string_view subject);
 
  private:
   friend class stall;

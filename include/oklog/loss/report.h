@@ -3,7 +3,7 @@
 //
 //   loss::report(env, "file_replaced", {.subject = path, .lines = n});
 //
-// Each `code` must be in the table in kinds.cc. A report must never contain the text of a line.
+// Each `code` must be in the table in kind_table.h. A report must never contain a line's text.
 #pragma once
 
 #include <cstdint>
@@ -16,6 +16,7 @@
 #include "oklog/base/fill_in.h"
 #include "oklog/base/time.h"
 #include "oklog/env/env.h"
+#include "oklog/loss/kind_table.h"
 
 namespace oklog::loss {
 
@@ -33,15 +34,15 @@ struct event {
 
 // Thread-safe. It takes a lock, so report a batch of lines at once. If the process has no loss log,
 // this only writes a log line.
-void report(const env::environment& env, std::string_view code, event e);
+void report(const env::environment& env, kind_code code, event e);
 // Ends a series of events before the kind's `ends_after` has passed. Thread-safe.
-void report_end(const env::environment& env, std::string_view code, std::string_view subject);
+void report_end(const env::environment& env, kind_code code, std::string_view subject);
 
 // Holds one kind of condition, for any number of subjects, until it is ended or destroyed. Such a
 // condition is neither saved nor dismissed. Use only on the event loop thread.
 class stall {
  public:
-  stall(const env::environment& env, std::string_view code);
+  stall(const env::environment& env, kind_code code);
   ~stall();
   stall(const stall&) = delete;
   stall& operator=(const stall&) = delete;
@@ -61,7 +62,7 @@ class stall {
   };
 
   env::environment env_;
-  std::string code_;
+  kind_code code_;
   std::map<std::string, state> subjects_;
 };
 

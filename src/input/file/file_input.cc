@@ -75,7 +75,7 @@ class file_input::impl {
   void log_unused_patterns();
   void take_skipped(const file_scope& scope, const skipped_paths& found);
   void add_skipped(std::vector<source_status>& all) const;
-  void report(std::string_view code, std::size_t rule, loss::event e);
+  void report(loss::kind_code code, std::size_t rule, loss::event e);
   void report_skipped(std::size_t rule, const std::string& path, const std::string& why);
 
   void restore();
@@ -523,7 +523,7 @@ void file_input::impl::log_unused_patterns() {
   }
 }
 
-void file_input::impl::report(std::string_view code, std::size_t rule, loss::event e) {
+void file_input::impl::report(loss::kind_code code, std::size_t rule, loss::event e) {
   e.topic = rules_[rule].is.topic;
   report_loss(env_, *sink_, code, std::move(e));
 }

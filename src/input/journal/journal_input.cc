@@ -126,9 +126,9 @@ env::awaitable<result<std::size_t>> journal_input::add_run(sink& to,
     p.ms = n.record.ms;
     p.number = n.record.number;
     pieces.push_back(p);
-    if (const journal_loss& l = n.record.loss; !l.code.empty()) {
+    if (const journal_loss& l = n.record.loss; l.code) {
       const wall_time when = from_unix_ms(static_cast<std::int64_t>(p.ms));
-      report_loss(env_, to, l.code, {l.subject, l.lines, n.record.from->topic, when, when});
+      report_loss(env_, to, *l.code, {l.subject, l.lines, n.record.from->topic, when, when});
     }
   }
   position after{name_ + first.machine, news[at - 1].cursor};

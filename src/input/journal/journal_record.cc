@@ -142,11 +142,12 @@ journal_loss loss_in(const journal_entry& entry, const journal_units& units, boo
   const std::string_view id = entry.find("MESSAGE_ID");
   if (id == suppressed_id) {
     const auto lines = parse_number<std::uint64_t>(entry.find("N_DROPPED"));
-    return {"journal_suppressed", source(), lines.value_or(0)};
+    return {loss::kind_code("journal_suppressed"), source(), lines.value_or(0)};
   }
-  if (id == kernel_missed_id) return {"journal_suppressed", "the kernel"};
-  if (truncated) return {"journal_truncated", source(), 1};
-  if (entry.find("_LINE_BREAK") == "line-max") return {"input_line_split", source()};
+  if (id == kernel_missed_id) return {loss::kind_code("journal_suppressed"), "the kernel"};
+  if (truncated) return {loss::kind_code("journal_truncated"), source(), 1};
+  if (entry.find("_LINE_BREAK") == "line-max")
+    return {loss::kind_code("input_line_split"), source()};
   return {};
 }
 

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,6 +14,7 @@
 #include "oklog/input/input.h"
 #include "oklog/input/journal.h"
 #include "oklog/input/journal_words.h"
+#include "oklog/loss/kind_table.h"
 #include "oklog/query/fields.h"
 #include "oklog/query/reading/earlier_rules.h"
 
@@ -48,7 +50,7 @@ using origin_ptr = std::shared_ptr<const origin>;
 
 // A loss or an alteration that an entry shows.
 struct journal_loss {
-  std::string_view code;  // Empty if there is none.
+  std::optional<loss::kind_code> code;  // Empty if there is none.
   std::string subject = {};
   std::uint64_t lines = 0;
 };

@@ -142,7 +142,7 @@ void kafka_input::note_warning(const std::string& said) {
   env_.log.warn("librdkafka reported a warning", {{"broker", how_.broker}, {"said", said}});
 }
 
-void kafka_input::report(const sink& to, std::string_view code, const kafka_event& news,
+void kafka_input::report(const sink& to, loss::kind_code code, const kafka_event& news,
                          std::string reason) {
   loss::event e{"kafka " + how_.broker + "/" + news.of->topic, news.number, how_.topic};
   if (!reason.empty()) e.values["reason"] = std::move(reason);

@@ -17,6 +17,7 @@
 #include "oklog/env/env.h"
 #include "oklog/env/event.h"
 #include "oklog/input/input.h"
+#include "oklog/loss/kinds.h"
 
 namespace oklog::input {
 
@@ -63,7 +64,7 @@ class kafka_input final : public input {
   void note(const sink& to, const kafka_event& news);
   void note_trouble(const std::string& why);
   void note_warning(const std::string& said);
-  void report(const sink& to, std::string_view code, const kafka_event& news, std::string reason);
+  void report(const sink& to, loss::kind_code code, const kafka_event& news, std::string reason);
   void log_partitions(std::size_t before);
   env::awaitable<result<>> take_messages(sink& to, std::vector<kafka_event> messages);
   env::awaitable<result<>> add(sink& to, stream_number stream, std::vector<piece> pieces,

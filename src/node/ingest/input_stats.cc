@@ -137,7 +137,7 @@ void input_stats::note_tls_failure(const env::tls_failure& failure) {
                failure.abandoned ? rejection::handshake : rejection::connection);
 }
 
-void input_stats::report(std::string_view code, std::string_view input, const sender_id& from,
+void input_stats::report(loss::kind_code code, std::string_view input, const sender_id& from,
                          std::uint64_t lines, named_values values) {
   loss::event e{.subject = excerpt(from.shown()), .lines = lines, .topic = from.topic};
   values.emplace("sender", e.subject);
@@ -188,6 +188,10 @@ std::vector<api::input_status> input_stats::now() const {
   std::vector<api::input_status> all;
   for (const auto& [name, in] : inputs_) all.push_back(status_of(name, in));
   return all;
+}
+
+void tracked_sender::note_cut_off() {
+  book_.report("line_cut_off", input_, from_, 0);
 }
 
 void tracked_sender::note_lines(const ingest::line_source& source, std::uint64_t bytes) {

@@ -19,6 +19,7 @@
 #include "oklog/env/env.h"
 #include "oklog/env/tls.h"
 #include "oklog/ingest/line_source.h"
+#include "oklog/loss/kinds.h"
 
 namespace oklog::node {
 
@@ -66,8 +67,8 @@ class input_stats {
   // unless it is an HTTP port.
   void name_port(std::uint16_t number, std::string_view name) { port_names_[number] = name; }
   void note_tls_failure(const env::tls_failure& failure);
-  // Reports something that happened to a sender's lines. `code` is a kind in the loss log.
-  void report(std::string_view code, std::string_view input, const sender_id& from,
+  // Reports something that happened to a sender's lines.
+  void report(loss::kind_code code, std::string_view input, const sender_id& from,
               std::uint64_t lines, named_values values = {});
   // Reports that a sender's labels were dropped or truncated because they exceeded a limit.
   void note_cut_labels(std::string_view input, const sender_id& from,
@@ -137,7 +138,7 @@ class tracked_sender {
   void note_cut_labels(const std::vector<std::string>& names) {
     book_.note_cut_labels(input_, from_, names);
   }
-  void note_cut_off() { book_.report("line_cut_off", input_, from_, 0); }
+  void note_cut_off();
   void refuse(std::string_view why, rejection how = rejection::whole) {
     book_.note_refused(input_, from_, why, how);
   }

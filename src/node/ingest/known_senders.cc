@@ -19,7 +19,7 @@ constexpr std::uint64_t senders_bytes_max = std::uint64_t{8} * 1024 * 1024;
 constexpr std::size_t machine_name_bytes_max = 100;
 constexpr duration save_new_senders_every = std::chrono::seconds(10);
 constexpr duration save_senders_every = std::chrono::hours(1);
-constexpr std::string_view known_sender_rejected = "sender_rejected";
+constexpr loss::kind_code known_sender_rejected = "sender_rejected";
 
 constexpr json_struct known_sender_json([](auto& f, auto& s) {
   f("ip", s.ip);

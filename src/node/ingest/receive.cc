@@ -7,6 +7,7 @@
 #include "node/ingest/input_stats.h"
 #include "node/ingest/label_gate.h"
 #include "oklog/ingest/line_source.h"
+#include "oklog/loss/kind_table.h"
 #include "oklog/session/reply.h"
 
 namespace oklog::node {

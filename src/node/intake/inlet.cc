@@ -423,12 +423,13 @@ kept_mark inlet::put(intake::delivery all, const push_source& by, promise as) {
     book().note_refused(by.input, from, all.faults().back().why, how, all.faults().size());
   }
   book().note_cut_labels(by.input, from, all.cut_labels());
-  for (const auto& [code, lines] : {std::pair("timestamps_replaced", all.redated()),
-                                    std::pair("timestamps_invalid", all.unusable_dates()),
-                                    std::pair("timestamps_doubtful", all.doubtful_dates()),
-                                    std::pair("lines_split", all.split())}) {
+  const auto report = [&](loss::kind_code code, std::uint64_t lines) {
     if (lines > 0) book().report(code, by.input, from, lines);
-  }
+  };
+  report("timestamps_replaced", all.redated());
+  report("timestamps_invalid", all.unusable_dates());
+  report("timestamps_doubtful", all.doubtful_dates());
+  report("lines_split", all.split());
   for (batch& b : all.take_records()) add(std::move(b), mark);
   return mark;
 }

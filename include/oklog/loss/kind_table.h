@@ -1,16 +1,21 @@
+// Lists every kind of loss and stall. Log lines, metrics, the status and the manual's table are all
+// generated from this table. Code that only looks kinds up should include kinds.h instead, so that
+// it is not recompiled when a row changes.
+#pragma once
+
+#include <array>
+#include <chrono>
+
 #include "oklog/loss/kinds.h"
 
-#include <algorithm>
-#include <array>
-
 namespace oklog::loss {
-namespace {
+namespace rows {
 
 using namespace std::chrono_literals;
 using enum effect;
 
 // Each row needs a scenario in tests/node/loss_kinds_test.cc and a translation in the web UI.
-constexpr auto kind_table = std::to_array<kind>({
+inline constexpr auto kind_table = std::to_array<kind>({
     // Senders that are rejected
     {"sender_rejected", rejected, origin::node,
      "the node rejected {lines} from {sender} ({input}): {reason}",
@@ -274,20 +279,19 @@ constexpr auto kind_table = std::to_array<kind>({
      "Send the lines over TCP, and check whether a full spool delays the agent"},
 });
 
-}  // namespace
+}  // namespace rows
 
-std::string_view name(effect e) {
-  constexpr std::array names{"lost", "skipped", "rejected", "altered", "stalled"};
-  return names.at(static_cast<std::size_t>(e));
-}
+using rows::kind_table;
 
-std::span<const kind> all_kinds() {
-  return kind_table;
-}
+// Looks up a code in `kind_table` at compile time, so an unknown code is a compile error.
+struct kind_code {
+  consteval kind_code(const char* code) {
+    while (kind_table.at(index).code != code) ++index;
+  }
+  constexpr const kind& row() const { return kind_table[index]; }
+  constexpr operator std::string_view() const { return row().code; }
 
-const kind* find_kind(std::string_view code) {
-  const auto* const found = std::ranges::find(kind_table, code, &kind::code);
-  return found == kind_table.end() ? nullptr : found;
-}
+  std::size_t index = 0;
+};
 
 }  // namespace oklog::loss
