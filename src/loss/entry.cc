@@ -11,6 +11,11 @@
 namespace oklog::loss {
 namespace {
 
+constexpr json_struct reason_count_json([](auto& f, auto& r) {
+  f("text", r.text);
+  f("times", r.times);
+});
+
 constexpr json_struct entry_json([](auto& f, auto& e) {
   f("code", e.code);
   f("subject", e.subject);
@@ -19,6 +24,7 @@ constexpr json_struct entry_json([](auto& f, auto& e) {
   f.optional("host", e.host);
   f("id", e.id);
   f.optional("values", e.values);
+  f.optional("reasons", e.reasons, reason_count_json);
   f("lines", e.lines);
   f.optional("uncounted", e.uncounted);
   f("times", e.times);
@@ -38,6 +44,47 @@ std::string lines_in_words(const entry& e) {
   if (e.lines == 0) return "some lines";
   return (e.uncounted ? "at least " : "") + with_commas(e.lines) +
          (e.lines == 1 ? " line" : " lines");
+}
+
+std::vector<reason_count> reasons_of(const entry& e) {
+  const auto latest = e.values.find("reason");
+  if (!e.reasons.empty() || latest == e.values.end()) return e.reasons;
+  return {{latest->second, e.times}};
+}
+
+std::string without_digits(std::string text) {
+  std::erase_if(text, [](char c) { return c >= '0' && c <= '9'; });
+  return text;
+}
+
+// The first reasons stay, so that a temporary failure cannot hide an earlier permanent one.
+void add_reason(std::vector<reason_count>& all, const reason_count& added) {
+  auto known = std::ranges::find(all, added.text, &reason_count::text);
+  // Variants of one message, which differ in a size or a position, must leave room for others.
+  if (known == all.end() && all.size() >= reasons_max / 2) {
+    known = std::ranges::find(all, without_digits(added.text),
+                              [](const reason_count& r) { return without_digits(r.text); });
+  }
+  if (known != all.end()) {
+    *known = {added.text, known->times + added.times};
+  } else if (all.size() < reasons_max) {
+    all.push_back(added);
+  }
+}
+
+// Returns text such as "the disk is full (2 times); earlier: the body is invalid (once)".
+std::string reasons_in_words(const std::string& latest, const std::vector<reason_count>& all) {
+  std::string text = latest;
+  std::string earlier;
+  for (const reason_count& r : all) {
+    const std::string count = r.times == 1 ? " (once)" : " (" + with_commas(r.times) + " times)";
+    if (r.text == latest) {
+      text += count;
+    } else {
+      earlier.append(earlier.empty() ? "; earlier: " : "; ").append(r.text).append(count);
+    }
+  }
+  return text + earlier;
 }
 
 // The topic of an agent's entry can change, so its ID distinguishes it instead.
@@ -69,6 +116,11 @@ void drop_entries_resent_with_token(std::vector<entry>& all) {
 }  // namespace
 
 void entry::add(const entry& other) {
+  if (!held) {
+    reasons = reasons_of(*this);
+    for (const reason_count& r : reasons_of(other)) add_reason(reasons, r);
+    if (reasons.size() == 1) reasons.clear();
+  }
   if (other.last >= last) values = other.values;
   lines += other.lines;
   uncounted |= other.uncounted;
@@ -112,6 +164,7 @@ named_values values_of(const entry& e) {
   values["subject"] = e.subject;
   values["lines"] = lines_in_words(e);
   values["times"] = with_commas(e.times);
+  if (!e.reasons.empty()) values["reason"] = reasons_in_words(values["reason"], e.reasons);
   if (!e.topic.empty()) values.emplace("topic", e.topic);
   return values;
 }

@@ -13,7 +13,7 @@ namespace oklog::loss {
 namespace {
 
 constexpr const char* file_name = "losses.json";
-constexpr std::uint64_t file_bytes_max = std::uint64_t{4} * 1024 * 1024;
+constexpr std::uint64_t file_bytes_max = std::uint64_t{32} * 1024 * 1024;
 constexpr duration save_changes_every = std::chrono::seconds(10);
 constexpr duration log_kind_every = std::chrono::seconds(10);
 constexpr duration log_entry_every = std::chrono::minutes(10);
@@ -21,6 +21,7 @@ constexpr duration dismissal_delay = std::chrono::seconds(10);
 constexpr std::size_t name_bytes_max = 256;
 // This limits the names and values of an entry together.
 constexpr std::size_t values_bytes_max = 1000;
+constexpr std::size_t value_bytes_max = 750;
 
 // The log never stores an entry whose kind is unknown.
 const kind& kind_of(const entry& e) {
@@ -46,10 +47,12 @@ void limit_size(entry& e) {
   for (const auto& [key, value] : std::exchange(e.values, {})) {
     if (key.size() >= room) continue;
     room -= key.size();
-    const std::size_t size = std::min({value.size(), room, values_bytes_max * 3 / 4});
+    const std::size_t size = std::min({value.size(), room, value_bytes_max});
     e.values.emplace(key, shortened(value, size));
     room -= size;
   }
+  if (e.reasons.size() > reasons_max) e.reasons.resize(reasons_max);
+  for (reason_count& r : e.reasons) r.text = shortened(r.text, value_bytes_max);
 }
 
 entry entry_of(kind_code code, event from, wall_time now) {
@@ -297,6 +300,7 @@ void log::set_dismissals(std::vector<dismissal> all) {
         one.e.from = one.e.to = one.e.began = one.e.last;
         one.e.lines = 0;
         one.e.times = 1;
+        one.e.reasons.clear();
         one.e.uncounted = s.changed = true;
       }
     }

@@ -14,6 +14,16 @@ namespace oklog::loss {
 // Events of one kind and subject share an entry, unless they are further apart than this.
 inline constexpr duration episode_gap = std::chrono::hours(1);
 
+// An entry keeps this many different values of {reason}.
+inline constexpr std::size_t reasons_max = 8;
+
+struct reason_count {
+  std::string text;
+  std::uint64_t times = 0;
+
+  friend bool operator==(const reason_count&, const reason_count&) = default;
+};
+
 struct entry {
   std::string code;
   std::string subject;
@@ -23,6 +33,8 @@ struct entry {
   // Distinguishes entries that agree in all of the above. An agent's entry keeps it on every node.
   std::uint64_t id = 0;
   named_values values;  // These come from the most recent event.
+  // The events' values of {reason}, in the order of their appearance. Empty if they all agree.
+  std::vector<reason_count> reasons;
   std::uint64_t lines = 0;
   bool uncounted = false;   // True if more lines than `lines` may be affected.
   std::uint64_t times = 0;  // The number of events.
@@ -39,7 +51,7 @@ struct entry {
   bool problem = false;
   std::vector<std::string> nodes;  // The nodes that reported it. Only a cluster's list has these.
 
-  // Adds the counts and ranges of `other`.
+  // Adds the counts, ranges and reasons of `other`.
   void add(const entry& other);
 };
 
