@@ -1,6 +1,7 @@
 #include "oklog/api/loss_notices.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <map>
 #include <tuple>
 
@@ -17,20 +18,24 @@ bool is_worth_a_notice(const loss::entry& e) {
   return k != nullptr && (e.problem || k->effect != loss::effect::stalled || !k->problem_after);
 }
 
-// Sums up the entries of each subject, and keeps their order.
+// Sums up the entries of each host and subject, and all overflow entries of each kind. The result
+// has every host's first subject before any host's second, and otherwise keeps the order.
 std::vector<loss::entry> totals_by_subject(const std::vector<loss::entry>& entries) {
-  std::vector<loss::entry> totals;
-  std::map<std::tuple<std::string, std::string, std::string, bool>, std::size_t> positions;
+  std::multimap<std::size_t, loss::entry> by_turn;
+  std::map<std::tuple<std::string, std::string, std::string, bool>, loss::entry*> known;
+  std::map<std::pair<std::string, std::string>, std::size_t> turns;
   for (const loss::entry& e : entries) {
     if (!is_worth_a_notice(e)) continue;
-    const auto [at, is_new] =
-        positions.emplace(std::tuple(e.code, e.agent, e.subject, e.overflow), totals.size());
-    if (is_new) {
-      totals.push_back(e);
+    loss::entry*& total = known[{e.code, e.overflow ? "" : e.host, e.subject, e.overflow}];
+    if (total != nullptr) {
+      total->add(e);
     } else {
-      totals[at->second].add(e);
+      const std::size_t turn = e.overflow ? SIZE_MAX : turns[{e.code, e.host}]++;
+      total = &by_turn.emplace(turn, e)->second;
     }
   }
+  std::vector<loss::entry> totals;
+  for (auto& [turn, total] : by_turn) totals.push_back(std::move(total));
   return totals;
 }
 
@@ -40,9 +45,9 @@ bool is_from_entry(const notice& n, const node_status& s) {
 
 notice notice_of(const loss::entry& e, bool names_nodes) {
   notice n{loss::sentence_of(e), e.code, loss::values_of(e)};
-  if (!e.agent.empty()) n.values["agent"] = e.host;
+  if (!e.host.empty()) n.values["agent"] = e.host;
   if (e.overflow) n.values["overflow"] = "1";
-  if (names_nodes && e.nodes.size() == 1 && e.agent.empty()) {
+  if (names_nodes && e.nodes.size() == 1 && e.agent.empty() && e.host.empty()) {
     n.values["reporter"] = e.nodes[0];
     n.text.insert(0, e.nodes[0] + ": ");
   }
@@ -58,9 +63,13 @@ void add_loss_notices(const std::vector<loss::entry>& entries, std::vector<notic
                       std::vector<notice>& notes, bool names_nodes) {
   const std::vector<loss::entry> totals = totals_by_subject(entries);
   std::map<std::pair<std::string, bool>, std::size_t> subjects;
-  for (const loss::entry& e : totals) ++subjects[{e.code, e.problem}];
+  for (const loss::entry& e : totals) subjects[{e.code, e.problem}] += e.overflow ? 0 : 1;
   std::map<std::pair<std::string, bool>, std::size_t> shown;
   for (const loss::entry& e : totals) {
+    if (e.overflow) {
+      (e.problem ? attention : notes).push_back(notice_of(e, names_nodes));
+      continue;
+    }
     const std::size_t place = ++shown[{e.code, e.problem}];
     if (place > subjects_per_kind_max) continue;
     notice& n = (e.problem ? attention : notes).emplace_back(notice_of(e, names_nodes));

@@ -33,6 +33,7 @@ constexpr json_struct entry_json([](auto& f, auto& e) {
   f("began", e.began);
   f("last", e.last);
   f.optional("overflow", e.overflow);
+  f.optional("entries", e.entries);
   f.optional("held", e.held);
   f.optional("ongoing", e.ongoing);
   f.optional("lasted_s", e.lasted, in_whole_seconds);
@@ -93,23 +94,27 @@ auto subject_key(const entry& e) {
                         std::tuple(e.agent.empty() ? std::string_view(e.topic) : ""));
 }
 
-// An agent that is given a token sends its entries again, and they are then stored under
-// "TOKEN/ID". Agents choose their own IDs, so an entry with fewer lines never replaces the old one.
-void drop_entries_resent_with_token(std::vector<entry>& all) {
-  const auto key_of = [](const entry& e, std::string agent) {
-    return std::tuple(std::move(agent), e.code, e.overflow, e.subject, e.id);
+bool has_token(const entry& e) {
+  return agent_id_of(e).size() < e.agent.size();
+}
+
+// An agent's entries are stored under "TOKEN/ID". If it is given a token, or its token is renamed,
+// it sends them again, possibly to another node.
+void drop_resent_entries(std::vector<entry>& all) {
+  const auto key_of = [](const entry& e) {
+    return std::tuple(std::string(agent_id_of(e)), e.code, e.overflow, e.subject, e.id);
   };
-  std::map<decltype(key_of({}, "")), entry> resent;
+  const auto progress_of = [](const entry& e) { return std::tie(e.lines, e.times, e.problem); };
+  std::map<decltype(key_of({})), entry> latest;
   for (const entry& e : all) {
-    const std::size_t slash = e.agent.rfind('/');
-    if (slash != std::string::npos) resent[key_of(e, e.agent.substr(slash + 1))] = e;
+    if (!has_token(e)) continue;
+    entry& known = latest[key_of(e)];
+    if (progress_of(known) <= progress_of(e)) known = e;
   }
   std::erase_if(all, [&](const entry& e) {
-    if (e.agent.empty() || e.problem) return false;
-    const auto at = resent.find(key_of(e, e.agent));
-    if (at == resent.end() || at->second.lines < e.lines) return false;
-    // An agent does not always know the topic, for example while its spool is empty.
-    return e.topic.empty() || at->second.topic.empty() || e.topic == at->second.topic;
+    const auto at = latest.find(key_of(e));
+    return at != latest.end() && (at->second.problem || !e.problem) &&
+           is_resent_copy(at->second, e);
   });
 }
 
@@ -122,6 +127,8 @@ void entry::add(const entry& other) {
     if (reasons.size() == 1) reasons.clear();
   }
   if (other.last >= last) values = other.values;
+  if (host != other.host) host.clear();
+  entries += other.entries;
   lines += other.lines;
   uncounted |= other.uncounted;
   times += other.times;
@@ -135,6 +142,27 @@ void entry::add(const entry& other) {
   for (const std::string& node : other.nodes) {
     if (std::ranges::count(nodes, node) == 0) nodes.push_back(node);
   }
+}
+
+std::string_view agent_id_of(const entry& e) {
+  return std::string_view(e.agent).substr(e.agent.rfind('/') + 1);
+}
+
+// Agents choose their own IDs, so a copy must agree in all else, and cannot report a smaller loss.
+bool is_resent_copy(const entry& newer, const entry& older) {
+  const auto identity_of = [](const entry& e) {
+    return std::tuple_cat(std::tuple(agent_id_of(e)),
+                          std::tie(e.code, e.overflow, e.subject, e.id));
+  };
+  if (older.agent.empty() || older.agent == newer.agent ||
+      identity_of(newer) != identity_of(older)) {
+    return false;
+  }
+  if (newer.lines < older.lines || newer.times < older.times) return false;
+  if (has_token(older) && (older.host.empty() || older.host != newer.host)) return false;
+  if (older.held && older.values != newer.values) return false;
+  // An agent does not always know the topic, for example while its spool is empty.
+  return older.topic.empty() || newer.topic.empty() || older.topic == newer.topic;
 }
 
 std::vector<entry> merged(std::vector<entry> all) {
@@ -153,7 +181,7 @@ std::vector<entry> merged(std::vector<entry> all) {
       out.push_back(std::move(e));
     }
   }
-  drop_entries_resent_with_token(out);
+  drop_resent_entries(out);
   std::ranges::stable_sort(out, std::greater(),
                            [](const entry& e) { return std::tie(e.problem, e.last); });
   return out;
@@ -163,6 +191,7 @@ named_values values_of(const entry& e) {
   named_values values = e.values;
   values["subject"] = e.subject;
   values["lines"] = lines_in_words(e);
+  if (e.entries > 0) values["entries"] = with_commas(e.entries);
   values["times"] = with_commas(e.times);
   if (!e.reasons.empty()) values["reason"] = reasons_in_words(values["reason"], e.reasons);
   if (!e.topic.empty()) values.emplace("topic", e.topic);
@@ -171,10 +200,13 @@ named_values values_of(const entry& e) {
 
 std::string sentence_of(const entry& e) {
   const kind* const k = find_kind(e.code);
-  const std::string place = e.agent.empty() ? "" : "agent " + e.host + ": ";
+  const std::string place = e.host.empty() ? "" : "agent " + e.host + ": ";
   if (e.overflow) {
-    return place + "the loss log has no room for more entries of the kind " + e.code +
-           ", which affect " + lines_in_words(e);
+    const std::string count = e.entries > 0 ? with_commas(e.entries) + " " : "";
+    const bool is_one = e.entries == 1;
+    return place + "the loss log has no room for " + count +
+           (is_one ? "more entry" : "more entries") + " of the kind " + e.code +
+           (is_one ? ", which affects " : ", which affect ") + lines_in_words(e);
   }
   return place + fill_in(k != nullptr ? k->sentence : "{lines} of {subject}", values_of(e));
 }
@@ -182,7 +214,10 @@ std::string sentence_of(const entry& e) {
 std::string remedy_of(const entry& e) {
   const kind* const k = find_kind(e.code);
   if (k == nullptr) return "Use a newer version of oklog to see the details";
-  return e.overflow ? "" : fill_in(k->remedy, values_of(e));
+  if (e.overflow && k->remedy.find('{') != std::string_view::npos) {
+    return "Follow the remedy of the other entries of this kind in `oklog status -losses`";
+  }
+  return fill_in(k->remedy, values_of(e));
 }
 
 ordered_json to_json(const entry& e) {

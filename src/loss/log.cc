@@ -4,7 +4,8 @@
 #include <tuple>
 #include <utility>
 
-#include "oklog/base/assert.h"
+#include "loss/slot.h"
+#include "oklog/base/json_fields.h"
 #include "oklog/base/utf8.h"
 #include "oklog/env/task_group.h"
 #include "oklog/loss/kinds.h"
@@ -23,12 +24,15 @@ constexpr std::size_t name_bytes_max = 256;
 constexpr std::size_t values_bytes_max = 1000;
 constexpr std::size_t value_bytes_max = 750;
 
-// The log never stores an entry whose kind is unknown.
-const kind& kind_of(const entry& e) {
-  const kind* const k = find_kind(e.code);
-  ASSERT(k != nullptr, "the code is not in the table of kinds");
-  return *k;
-}
+constexpr json_struct summed_entry_json([](auto& f, auto& s) {
+  f("key", s.key);
+  f("lines", s.lines);
+  f("times", s.times);
+});
+// These members are saved next to those of the slot's entry.
+constexpr json_struct saved_slot_json([](auto& f, auto& s) {
+  f.optional("summed", s.summed, summed_entry_json);
+});
 
 // Keeps both ends of a long text, because paths and error messages often differ only at the end.
 std::string shortened(std::string_view text, std::size_t bytes_max) {
@@ -77,21 +81,33 @@ bool has_same_subject(const entry& a, const entry& b) {
          std::tie(b.code, b.agent, b.subject, b.topic, b.overflow);
 }
 
-bool is_own_overflow(const entry& e) {
-  return e.overflow && e.agent.empty();
-}
-
-bool is_dismissed(const entry& e, const std::vector<dismissal>& all) {
-  return std::ranges::any_of(all, [&](const auto& d) { return d.covers(e) && e.last <= d.at; });
-}
-
 // `since` is the time at which the entry's current series of events began.
 bool is_silenced(const entry& e, wall_time since, const std::vector<dismissal>& all) {
   return std::ranges::any_of(all, [&](const auto& d) { return d.covers(e) && since <= d.at; });
 }
 
-bool is_remembered(const entry& e) {
-  return !e.held && kind_of(e).effect != effect::stalled;
+bool is_same_agent_entry(const entry& known, const entry& sent) {
+  if (std::tie(known.code, known.subject, known.overflow) !=
+      std::tie(sent.code, sent.subject, sent.overflow)) {
+    return false;
+  }
+  if (known.agent == sent.agent) return known.id == sent.id || known.held;
+  // A token must not replace an entry of a topic to which it may not write.
+  return !known.held && (known.topic.empty() || known.topic == sent.topic) &&
+         is_resent_copy(sent, known);
+}
+
+// Returns true if the agent has moved `known` to one of the overflow entries in its report.
+bool is_summed_up_by_agent(const entry& known, const std::vector<entry>& report) {
+  // The agent's estimate of the clock offset changes between reports.
+  constexpr duration slack = std::chrono::seconds(5);
+  const auto includes_it = [&](const entry& e) {
+    return e.overflow && e.agent == known.agent && e.code == known.code &&
+           e.began - slack <= known.began && known.last - slack <= e.last;
+  };
+  const auto repeats_it = [&](const entry& e) { return is_same_agent_entry(known, e); };
+  return !known.overflow && std::ranges::any_of(report, includes_it) &&
+         std::ranges::none_of(report, repeats_it);
 }
 
 void log_entry(logger& to, const entry& e, std::uint64_t events) {
@@ -158,49 +174,6 @@ env::environment log::environment(env::environment e) {
   return e;
 }
 
-// If the log is full, this moves the least important entry of the largest kind to that kind's
-// overflow entry. A flood of one kind therefore never displaces the entries of another.
-void log::insert(std::vector<slot>& slots, slot added) const {
-  const boot_time now = env_.clock.boot();
-  std::erase_if(slots, [&](const slot& s) {
-    return s.until <= now && (!is_remembered(s.e) || env_.clock.now() - s.e.last > remembered_for);
-  });
-  slots.push_back(std::move(added));
-  std::map<std::string, std::size_t> sizes;
-  std::size_t total = 0;
-  for (const slot& s : slots) {
-    if (is_own_overflow(s.e)) continue;
-    ++sizes[s.e.code];
-    ++total;
-  }
-  const auto largest = std::ranges::max_element(sizes, {}, [](const auto& s) { return s.second; });
-  if (total == 0 || (largest->second <= entries_per_kind_max && total <= entries_max)) return;
-  // Among ongoing conditions, the newest one goes, so that the others can reach their threshold.
-  const auto least = std::ranges::min_element(slots, {}, [&](const slot& s) {
-    const bool ongoing = s.until > now;
-    const duration rank = ongoing ? now - s.since : s.e.last.time_since_epoch();
-    return std::tuple(is_own_overflow(s.e) || s.e.code != largest->first, ongoing, rank);
-  });
-  slot moved = std::move(*least);
-  slots.erase(least);
-  // An agent sends its totals repeatedly, so they cannot be added up.
-  if (!moved.e.agent.empty()) {
-    moved.e.lines = moved.e.times = 0;
-    moved.e.uncounted = true;
-  }
-  moved.e.subject = moved.e.topic = moved.e.agent = moved.e.host = {};
-  moved.e.values.clear();
-  moved.e.overflow = true;
-  const auto sum =
-      std::ranges::find_if(slots, [&](const slot& s) { return has_same_subject(s.e, moved.e); });
-  if (sum == slots.end()) return slots.push_back(std::move(moved));
-  sum->e.add(moved.e);
-  if (sum->until <= now || moved.heard - moved.since > sum->heard - sum->since) {
-    std::tie(sum->since, sum->heard, sum->until, sum->silenced) =
-        std::tie(moved.since, moved.heard, moved.until, moved.silenced);
-  }
-}
-
 void log::count(const entry& e) {
   counters& of_kind = counters_.at(e.code);
   of_kind.events.add();
@@ -234,7 +207,7 @@ void log::report(kind_code code, event from) {
       added.e.add(e);
       *known = std::move(added);
     } else {
-      insert(s.slots, std::move(added));
+      insert_slot(s.slots, std::move(added), s.dismissals, env_.clock);
     }
     if (is_remembered(e)) s.changed = true;
     // A flood of subjects must not cause a write every second.
@@ -255,32 +228,42 @@ void log::report_end(kind_code code, std::string_view subject) {
 
 void log::accept(const std::string& agent, const std::string& host, std::vector<entry> all) {
   const boot_time now = env_.clock.boot();
+  std::erase_if(all, [](const entry& e) {
+    const kind* const k = find_kind(e.code);
+    return k == nullptr || k->origin != origin::agent;
+  });
+  for (entry& e : all) {
+    e.agent = agent;
+    e.host = host.empty() ? std::string(agent_id_of(e)) : host;
+    e.nodes.clear();
+    e.last = std::clamp(e.last, wall_time{}, env_.clock.now());
+    e.began = std::clamp(e.began, wall_time{}, e.last);
+    e.lasted = std::min(e.lasted, env_.clock.now().time_since_epoch());
+    limit_size(e);
+  }
   state_.with([&](state& s) {
     for (slot& one : s.slots) {
       if (one.e.agent == agent) one.until = {};
     }
-    for (entry& e : all) {
-      const kind* const k = find_kind(e.code);
-      if (k == nullptr || k->origin != origin::agent) continue;
-      e.agent = agent;
-      e.host = host.empty() ? agent : host;
-      e.nodes.clear();
-      e.last = std::clamp(e.last, wall_time{}, env_.clock.now());
-      e.began = std::clamp(e.began, wall_time{}, e.last);
-      e.lasted = std::min(e.lasted, env_.clock.now().time_since_epoch());
-      limit_size(e);
+    std::erase_if(s.slots, [&](const slot& one) {
+      return one.e.agent == agent && is_summed_up_by_agent(one.e, all);
+    });
+    for (const entry& e : all) {
       slot added{e, now - e.lasted, now, e.ongoing ? now + 3 * agents_repeat_every : boot_time{}};
       added.silenced = is_silenced(e, env_.clock.now() - e.lasted, s.dismissals);
-      const auto known = std::ranges::find_if(s.slots, [&](const slot& one) {
-        return std::tie(one.e.code, one.e.agent, one.e.subject, one.e.overflow) ==
-                   std::tie(e.code, e.agent, e.subject, e.overflow) &&
-               (one.e.id == e.id || one.e.held);
-      });
-      s.changed |= is_remembered(e) && (known == s.slots.end() || known->e.times != e.times);
+      const auto known = std::ranges::find_if(
+          s.slots, [&](const slot& one) { return is_same_agent_entry(one.e, e); });
+      const bool is_saved = is_remembered(e) && !is_dismissed(e, s.dismissals);
       if (known != s.slots.end()) {
+        s.changed |= is_saved && known->e.times != e.times;
         *known = std::move(added);
+      } else if (slot* const sum = is_saved ? overflow_with(s.slots, e) : nullptr) {
+        const std::uint64_t times = sum->e.times;
+        add_to_overflow(*sum, std::move(added), now);
+        s.changed |= sum->e.times != times;
       } else {
-        insert(s.slots, std::move(added));
+        s.changed |= is_saved;
+        insert_slot(s.slots, std::move(added), s.dismissals, env_.clock);
       }
     }
   });
@@ -296,7 +279,7 @@ void log::set_dismissals(std::vector<dismissal> all) {
       const auto is_just_after = [&e = one.e](const dismissal& d) {
         return d.covers(e) && e.began <= d.at && d.at < e.last && e.last - d.at < dismissal_delay;
       };
-      if (one.e.agent.empty() && std::ranges::any_of(all, is_just_after)) {
+      if (one.e.agent.empty() && !one.e.overflow && std::ranges::any_of(all, is_just_after)) {
         one.e.from = one.e.to = one.e.began = one.e.last;
         one.e.lines = 0;
         one.e.times = 1;
@@ -308,7 +291,7 @@ void log::set_dismissals(std::vector<dismissal> all) {
   });
 }
 
-log::slot log::slot_of(const stall& holder, const stall::state& held) const {
+slot log::slot_of(const stall& holder, const stall::state& held) const {
   const boot_time now = env_.clock.boot();
   slot s{entry_of(holder.code_, held.details, env_.clock.now()), held.since, now, boot_time::max()};
   s.e.held = true;
@@ -325,7 +308,9 @@ std::vector<entry> log::entries() {
     return shown;
   });
   for (const stall* holder : stalls_) {
-    for (const auto& [subject, held] : holder->subjects_) insert(slots, slot_of(*holder, held));
+    for (const auto& [subject, held] : holder->subjects_) {
+      insert_slot(slots, slot_of(*holder, held), {}, env_.clock);
+    }
   }
   std::vector<entry> all;
   for (slot& s : slots) {
@@ -356,10 +341,12 @@ env::awaitable<void> log::open(std::string dir) {
   state_.with([&](state& s) {
     std::vector<slot> newer = std::exchange(s.slots, {});
     for (const json& one : list_in(saved, "losses")) {
-      entry e;
-      if (read_entry(one, e) && find_kind(e.code) != nullptr) insert(s.slots, {std::move(e)});
+      slot loaded;
+      if (!read_entry(one, loaded.e) || find_kind(loaded.e.code) == nullptr) continue;
+      (void)saved_slot_json.read(one, loaded);
+      insert_slot(s.slots, std::move(loaded), {}, env_.clock);
     }
-    for (slot& one : newer) insert(s.slots, std::move(one));
+    for (slot& one : newer) insert_slot(s.slots, std::move(one), {}, env_.clock);
   });
 }
 
@@ -393,7 +380,9 @@ env::awaitable<void> log::flush() {
     if (!std::exchange(s.changed, false)) return std::string();
     ordered_json all = {{"losses", ordered_json::array()}};
     for (const slot& one : s.slots) {
-      if (is_remembered(one.e)) all["losses"].push_back(to_json(one.e));
+      if (!is_remembered(one.e)) continue;
+      ordered_json& saved = all["losses"].emplace_back(to_json(one.e));
+      if (!one.summed.empty()) saved.update(saved_slot_json.write(one));
     }
     return json_text(all) + "\n";
   });

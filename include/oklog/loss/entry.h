@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "oklog/base/fill_in.h"
@@ -29,7 +30,7 @@ struct entry {
   std::string subject;
   std::string topic;  // Empty if the topic is unknown or there are several.
   std::string agent;  // The ID of the agent that sent the entry to this node, or empty.
-  std::string host;   // That agent's name for people.
+  std::string host;   // That agent's name. An overflow entry has one if all its entries agree.
   // Distinguishes entries that agree in all of the above. An agent's entry keeps it on every node.
   std::uint64_t id = 0;
   named_values values;  // These come from the most recent event.
@@ -43,6 +44,7 @@ struct entry {
   wall_time began;  // The times of the first and the most recent event.
   wall_time last;
   bool overflow = false;  // True if this entry sums up entries for which the log had no room.
+  std::uint64_t entries = 0;  // The number of those entries, or 0 if an older version wrote this.
 
   // The following members describe the state at the time when the entry was listed.
   bool held = false;  // True if the entry exists only as long as a `stall` holds it.
@@ -54,6 +56,11 @@ struct entry {
   // Adds the counts, ranges and reasons of `other`.
   void add(const entry& other);
 };
+
+// Returns the agent's own ID, without the name of its token that the node puts in front of it.
+std::string_view agent_id_of(const entry& e);
+// Returns true if `newer` has the later totals of the agent's entry `older`, under another token.
+bool is_resent_copy(const entry& newer, const entry& older);
 
 // Combines the entries of several nodes, so that each fact appears once. The result has the
 // problems first, and is otherwise sorted with the most recent entry first.

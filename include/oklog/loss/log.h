@@ -19,7 +19,8 @@
 namespace oklog::loss {
 
 inline constexpr duration remembered_for = std::chrono::days(7);
-// Beyond these limits, the least recent entries are summed up in one more entry per kind.
+// These limits apply to each source, which is a machine, or the subject of a node's own entries.
+// Entries beyond them are summed up in one more entry per kind.
 inline constexpr std::size_t entries_per_kind_max = 25;
 inline constexpr std::size_t entries_max = 200;
 // An agent repeats its ongoing entries this often. A node ends them after three missed reports.
@@ -33,6 +34,8 @@ struct dismissal {
 
   bool covers(const entry& e) const;
 };
+
+struct slot;
 
 class log {
  public:
@@ -62,15 +65,6 @@ class log {
 
  private:
   friend class stall;
-  // An entry, and the uninterrupted series of events that it belongs to.
-  struct slot {
-    entry e;
-    boot_time since = {};
-    boot_time heard = {};
-    boot_time until = {};
-    bool silenced = false;  // True if the series was dismissed, so that it is no problem.
-    std::optional<boot_time> logged = {};
-  };
   struct counters {
     counter events;
     counter lines;
@@ -83,7 +77,6 @@ class log {
     bool has_new_entry = false;
   };
 
-  void insert(std::vector<slot>& slots, slot added) const;
   void count(const entry& e);
   slot slot_of(const stall& holder, const stall::state& held) const;
 
