@@ -252,7 +252,15 @@ node_status visible_to(const access::principal& who, node_status s) {
   s.attention.clear();
   s.notes.clear();
   const access::topic_limit own = who.topics_for(access::scope::read);
-  std::erase_if(s.losses, [&](const auto& e) { return e.topic.empty() || !own.allows(e.topic); });
+  std::erase_if(s.losses, [&](const loss::entry& e) {
+    return e.topic.empty() ? !loss::is_sign_of_damage(e) : !own.allows(e.topic);
+  });
+  // Every token may know that the list is incomplete, but not on which machine or at which path.
+  for (loss::entry& e : s.losses) {
+    if (!e.topic.empty()) continue;
+    e.subject = e.agent = e.host = {};
+    e.values.clear();
+  }
   add_loss_notices(s.losses, s.attention, s.notes);
   return s;
 }

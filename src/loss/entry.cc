@@ -187,6 +187,11 @@ std::vector<entry> merged(std::vector<entry> all) {
   return out;
 }
 
+bool is_sign_of_damage(const entry& e) {
+  const kind* const k = find_kind(e.code);
+  return k != nullptr && k->effect == effect::unknown;
+}
+
 named_values values_of(const entry& e) {
   named_values values = e.values;
   values["subject"] = e.subject;

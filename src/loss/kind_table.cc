@@ -5,7 +5,7 @@
 namespace oklog::loss {
 
 std::string_view name(effect e) {
-  constexpr std::array names{"lost", "skipped", "rejected", "altered", "stalled"};
+  constexpr std::array names{"lost", "skipped", "rejected", "altered", "stalled", "unknown"};
   return names.at(static_cast<std::size_t>(e));
 }
 

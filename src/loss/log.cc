@@ -1,6 +1,7 @@
 #include "oklog/loss/log.h"
 
 #include <algorithm>
+#include <iterator>
 #include <tuple>
 #include <utility>
 
@@ -14,6 +15,7 @@ namespace oklog::loss {
 namespace {
 
 constexpr const char* file_name = "losses.json";
+constexpr const char* damaged_suffix = ".damaged";
 constexpr std::uint64_t file_bytes_max = std::uint64_t{32} * 1024 * 1024;
 constexpr duration save_changes_every = std::chrono::seconds(10);
 constexpr duration log_kind_every = std::chrono::seconds(10);
@@ -108,6 +110,43 @@ bool is_summed_up_by_agent(const entry& known, const std::vector<entry>& report)
   const auto repeats_it = [&](const entry& e) { return is_same_agent_entry(known, e); };
   return !known.overflow && std::ranges::any_of(report, includes_it) &&
          std::ranges::none_of(report, repeats_it);
+}
+
+bool is_absent(env::filesystem& fs, const std::string& path) {
+  const auto opened = fs.open_read(path);
+  return !opened && opened.error().code == errc::not_found;
+}
+
+struct saved_slots {
+  std::vector<slot> slots;
+  std::string failure;  // Empty if the whole file was read.
+  bool has_damaged_copy = false;
+};
+
+saved_slots load_slots(env::filesystem& fs, const std::string& path) {
+  saved_slots saved;
+  const auto text = env::read_file(fs, path, file_bytes_max);
+  if (!text && text.error().code == errc::not_found) {
+    saved.has_damaged_copy = !is_absent(fs, path + damaged_suffix);
+    if (saved.has_damaged_copy) saved.failure = "it was damaged, and has not been saved since";
+    return saved;
+  }
+  const json all = parse_json(text ? *text : "");
+  if (!member_in(all, "losses").is_array()) {
+    saved.failure = text ? "it is not valid" : text.error().what;
+  }
+  for (const json& one : list_in(all, "losses")) {
+    slot loaded;
+    if (read_entry(one, loaded.e) && find_kind(loaded.e.code) != nullptr &&
+        saved_slot_json.read(one, loaded)) {
+      saved.slots.push_back(std::move(loaded));
+    } else {
+      saved.failure = "some of its entries are invalid, or come from a newer version";
+    }
+  }
+  if (!saved.failure.empty())
+    saved.has_damaged_copy = fs.rename(path, path + damaged_suffix).has_value();
+  return saved;
 }
 
 void log_entry(logger& to, const entry& e, std::uint64_t events) {
@@ -329,24 +368,37 @@ std::vector<entry> log::entries() {
 
 env::awaitable<void> log::open(std::string dir) {
   const std::string path = dir + "/" + file_name;
-  const auto read = [&] { return env::read_file(env_.fs, path, file_bytes_max); };
-  const auto text = co_await env::offload(env_.loop, read);
+  const auto load = [&] { return load_slots(env_.fs, path); };
+  saved_slots saved = co_await env::offload(env_.loop, load);
   dir_ = std::move(dir);
-  if (!text && text.error().code == errc::not_found) co_return;
-  const json saved = parse_json(text ? *text : "");
-  if (!member_in(saved, "losses").is_array()) {
-    env_.log.warn("cannot read the loss log, so the status omits earlier losses",
-                  {{"path", path}, {"err", text ? "it is not valid" : text.error().what}});
-  }
   state_.with([&](state& s) {
-    std::vector<slot> newer = std::exchange(s.slots, {});
-    for (const json& one : list_in(saved, "losses")) {
-      slot loaded;
-      if (!read_entry(one, loaded.e) || find_kind(loaded.e.code) == nullptr) continue;
-      (void)saved_slot_json.read(one, loaded);
-      insert_slot(s.slots, std::move(loaded), {}, env_.clock);
-    }
-    for (slot& one : newer) insert_slot(s.slots, std::move(one), {}, env_.clock);
+    std::ranges::move(std::exchange(s.slots, {}), std::back_inserter(saved.slots));
+    for (slot& one : saved.slots) insert_slot(s.slots, std::move(one), {}, env_.clock);
+  });
+  if (saved.failure.empty()) co_return;
+  env_.log.warn("cannot read the loss log, so the status omits earlier losses",
+                {{"path", path}, {"err", saved.failure}});
+  event damage{.subject = path};
+  if (saved.has_damaged_copy) damage.values = {{"copy", path + damaged_suffix}};
+  report("loss_log_damaged", std::move(damage));
+  report_end("loss_log_damaged", path);
+  co_await flush();
+}
+
+// An agent cannot be told to dismiss entries, so deleting the damaged file has that effect.
+env::awaitable<void> log::forget_deleted_damage() {
+  const auto has_copy = [](const slot& one) {
+    return one.e.agent.empty() && one.e.values.contains("copy") && is_sign_of_damage(one.e);
+  };
+  const auto is_listed = [&](const state& s) { return std::ranges::any_of(s.slots, has_copy); };
+  if (!state_.with(is_listed)) co_return;
+  const std::string path = dir_ + "/" + file_name + damaged_suffix;
+  const auto look = [&] { return is_absent(env_.fs, path); };
+  const bool is_deleted = co_await env::offload(env_.loop, look);
+  if (!is_deleted) co_return;
+  state_.with([&](state& s) {
+    std::erase_if(s.slots, has_copy);
+    s.changed = s.has_new_entry = true;
   });
 }
 
@@ -364,6 +416,7 @@ env::awaitable<void> log::tick() {
     }
     if (due > 0) log_entry(env_.log, example, due);
   }
+  co_await forget_deleted_damage();
   const bool is_urgent = state_.with([](const state& s) { return s.has_new_entry; });
   if ((is_urgent && !save_failed_) || now - saved_at_ >= save_changes_every) co_await flush();
 }

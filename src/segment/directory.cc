@@ -269,7 +269,7 @@ bool data_directory::is_housekeeping(const std::string& name) {
     // With what an interrupted write left of it.
     if (name == ours || name == std::string(ours) + ".tmp") return true;
   }
-  return false;
+  return name == "losses.json.damaged";
 }
 
 result<> data_directory::rewrite(const std::string& id, unsigned also_uses) {

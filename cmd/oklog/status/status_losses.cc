@@ -1,5 +1,7 @@
 #include "cmd/oklog/status/status_losses.h"
 
+#include <algorithm>
+
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/local_node.h"
@@ -40,9 +42,25 @@ std::string loss_text(const loss::entry& e) {
          loss_field("  Remedy:   ", loss::remedy_of(e));
 }
 
+std::string damage_sentence(const loss::entry& e) {
+  std::string owner;
+  if (!e.host.empty()) {
+    owner = " of the agent " + e.host;
+  } else if (!e.nodes.empty()) {
+    owner = " on " + join_with(e.nodes, ", ");
+  }
+  return "The loss log" + owner + " was damaged, so entries from before " +
+         format_whole_seconds(e.last) + " may be missing";
+}
+
 // Each sentence in `missing` explains why the list may be incomplete.
-int print_losses(const std::vector<loss::entry>& all, const std::vector<std::string>& missing,
+int print_losses(const std::vector<loss::entry>& all, std::vector<std::string> missing,
                  bool as_json) {
+  for (const loss::entry& e : all) {
+    if (!loss::is_sign_of_damage(e)) continue;
+    std::string sentence = damage_sentence(e);
+    if (std::ranges::count(missing, sentence) == 0) missing.push_back(std::move(sentence));
+  }
   ordered_json j{{"losses", ordered_json::array()}, {"missing", missing}};
   std::string out =
       all.empty() ? "No lost, skipped, rejected, altered or stalled lines are listed.\n" : "";

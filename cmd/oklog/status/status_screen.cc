@@ -178,6 +178,7 @@ std::string loss_notes_text(const api::status_verdict& v, bool wrap) {
     if (const loss::kind* const k = loss::find_kind(e.code)) effects.insert(k->effect);
   }
   effects.erase(loss::effect::stalled);
+  effects.erase(loss::effect::unknown);
   std::string out;
   for (const loss::effect effect : effects) {
     out += out.empty() ? "Some lines were " : effect == *effects.rbegin() ? " or " : ", ";

@@ -66,6 +66,9 @@ bool is_resent_copy(const entry& newer, const entry& older);
 // problems first, and is otherwise sorted with the most recent entry first.
 std::vector<entry> merged(std::vector<entry> all);
 
+// Returns true if the entry means that the log that it comes from has forgotten other entries.
+bool is_sign_of_damage(const entry& e);
+
 // Returns the values for the templates of the entry's kind.
 named_values values_of(const entry& e);
 // These return English text without a final full stop. It is not yet safe for a terminal.

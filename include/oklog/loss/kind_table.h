@@ -141,6 +141,13 @@ inline constexpr auto kind_table = std::to_array<kind>({
     {"restored_with_gaps", lost, origin::node, "{detail}",
      "If the senders still have the lines, send them again"},
 
+    // The loss log itself
+    {"loss_log_damaged", unknown, origin::agent,
+     "the loss log could not be read completely, so earlier losses may not be listed",
+     "Check the disk, and look for those losses in the process's own log. Then run `oklog status "
+     "-dismiss loss_log_damaged`. To clear an agent's own list, delete losses.json.damaged from "
+     "its spool"},
+
     // Outputs and alerts
     {"output_missed_lines", lost, origin::node,
      "the output {subject} may have missed lines from {from} to {to}, because they were deleted "

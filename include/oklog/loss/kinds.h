@@ -10,7 +10,8 @@
 namespace oklog::loss {
 
 // What happened to the lines. Only stalls are forgotten when they end, because they lose nothing.
-enum class effect { lost, skipped, rejected, altered, stalled };
+// An entry with the effect `unknown` means that the loss log itself is incomplete.
+enum class effect { lost, skipped, rejected, altered, stalled, unknown };
 std::string_view name(effect e);
 
 // A node accepts only kinds with the origin `agent` from an agent. It may also report them itself.

@@ -45,7 +45,8 @@ class log {
   // Returns a copy of `e` whose reports go to this log.
   env::environment environment(env::environment e);
 
-  // Loads the entries that were saved in `dir`, and saves them there from now on.
+  // Loads the entries that were saved in `dir`, and saves them there from now on. A damaged
+  // file is renamed, and is reported in an entry that lasts at most as long as the renamed file.
   env::awaitable<void> open(std::string dir);
   // Call this about once a second. It logs long stalls, and saves changes at a limited rate.
   env::awaitable<void> tick();
@@ -77,6 +78,7 @@ class log {
     bool has_new_entry = false;
   };
 
+  env::awaitable<void> forget_deleted_damage();
   void count(const entry& e);
   slot slot_of(const stall& holder, const stall::state& held) const;
 
