@@ -47,7 +47,9 @@ notice notice_of(const loss::entry& e, bool names_nodes) {
   notice n{loss::sentence_of(e), e.code, loss::values_of(e)};
   if (!e.host.empty()) n.values["agent"] = e.host;
   if (e.overflow) n.values["overflow"] = "1";
-  if (names_nodes && e.nodes.size() == 1 && e.agent.empty() && e.host.empty()) {
+  // The reporter's name could be mistaken for that of the lost node.
+  if (names_nodes && e.code != "node_lines_lost" && e.nodes.size() == 1 && e.agent.empty() &&
+      e.host.empty()) {
     n.values["reporter"] = e.nodes[0];
     n.text.insert(0, e.nodes[0] + ": ");
   }

@@ -90,8 +90,9 @@ std::string reasons_in_words(const std::string& latest, const std::vector<reason
 
 // The topic of an agent's entry can change, so its ID distinguishes it instead.
 auto subject_key(const entry& e) {
-  return std::tuple_cat(std::tie(e.code, e.overflow, e.agent, e.subject),
-                        std::tuple(e.agent.empty() ? std::string_view(e.topic) : ""));
+  return std::tuple_cat(
+      std::tie(e.code, e.overflow, e.agent, e.subject),
+      std::tuple(e.agent.empty() ? std::string_view(e.topic) : "", subject_id_of(e)));
 }
 
 bool has_token(const entry& e) {
@@ -146,6 +147,11 @@ void entry::add(const entry& other) {
 
 std::string_view agent_id_of(const entry& e) {
   return std::string_view(e.agent).substr(e.agent.rfind('/') + 1);
+}
+
+std::string_view subject_id_of(const entry& e) {
+  const auto id = e.values.find("id");
+  return id == e.values.end() ? std::string_view() : id->second;
 }
 
 // Agents choose their own IDs, so a copy must agree in all else, and cannot report a smaller loss.

@@ -80,7 +80,8 @@ entry entry_of(kind_code code, event from, wall_time now) {
 
 bool has_same_subject(const entry& a, const entry& b) {
   return std::tie(a.code, a.agent, a.subject, a.topic, a.overflow) ==
-         std::tie(b.code, b.agent, b.subject, b.topic, b.overflow);
+             std::tie(b.code, b.agent, b.subject, b.topic, b.overflow) &&
+         subject_id_of(a) == subject_id_of(b);
 }
 
 // `since` is the time at which the entry's current series of events began.
@@ -157,7 +158,8 @@ void log_entry(logger& to, const entry& e, std::uint64_t events) {
 
 bool dismissal::covers(const entry& e) const {
   return !e.held && (code.empty() || code == e.code) &&
-         (subject.empty() || subject == e.subject || subject == e.host);
+         (subject.empty() || subject == e.subject || subject == e.host ||
+          subject == subject_id_of(e));
 }
 
 void report(const env::environment& env, kind_code code, event e) {

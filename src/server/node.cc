@@ -6,7 +6,6 @@
 #include "node/access/page_login.h"
 #include "node/cluster/addresses.h"
 #include "node/cluster/gossip.h"
-#include "node/coverage/declared_losses.h"
 #include "node/ingest/ingester.h"
 #include "node/ingest/label_gate.h"
 #include "node/lists/list_shelf.h"
@@ -27,6 +26,7 @@
 #include "oklog/cluster/node_name.h"
 #include "oklog/env/memory.h"
 #include "oklog/env/repeat.h"
+#include "server/lost_node_report.h"
 #include "server/process_impl.h"
 #include "server/refused_pushes.h"
 
@@ -725,14 +725,7 @@ env::awaitable<result<>> forget_member(env::environment env, storer* st, const m
   // On disk first: others take from gossip that it left, and would not say what is lost.
   const auto given_up = co_await st->roster().give_up(id);
   if (!given_up && given_up.error().code != errc::not_found) co_return given_up;
-  for (const declared_loss& lost : declared_losses(st->roster().roster())) {
-    if (lost.id != id) continue;
-    const std::uint64_t from_ms = std::max(lost.from_ms, st->log().promised().lowest() * window_ms);
-    loss::report(env, "node_lines_lost",
-                 {.subject = format(id),
-                  .from = from_unix_ms(static_cast<std::int64_t>(from_ms)),
-                  .to = from_unix_ms(static_cast<std::int64_t>(lost.to_ms))});
-  }
+  report_lost_node(env, *st, members, id);
   const auto gossiped = others.forget(id);
   const bool unknown = !given_up && given_up.error().code == errc::not_found;
   co_return unknown ? gossiped : given_up;

@@ -9,6 +9,7 @@
 #include "oklog/api/call.h"
 #include "oklog/api/loss_notices.h"
 #include "oklog/base/text.h"
+#include "oklog/loss/kinds.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -22,23 +23,42 @@ std::string loss_field(const std::string& head, const std::string& text) {
   return text.empty() ? "" : wrapped(printable(text), head, loss_list_columns);
 }
 
+std::string affected_text(const loss::entry& e) {
+  const std::string lines = loss::values_of(e)["lines"];
+  // Every node may hold the same condition, which does not make it several events.
+  if (e.times <= 1 || e.held) return e.lines > 0 ? lines : "";
+  const std::string times = with_commas(e.times);
+  if (e.lines > 0 && !e.uncounted) return lines + " in " + times + " events";
+  const std::string amount = e.lines > 0 ? lines : "an unknown number of lines";
+  const loss::kind* const k = loss::find_kind(e.code);
+  if (k != nullptr && k->effect == loss::effect::rejected) {
+    return amount + " in " + times + " rejected connections or requests";
+  }
+  // A stall is reported again whenever it is checked, so that number would mean nothing.
+  if (k != nullptr && k->effect == loss::effect::stalled) return e.lines > 0 ? lines : "";
+  return amount + " (this happened " + times + " times)";
+}
+
+std::string time_range_text(const loss::entry& e) {
+  const std::string start = e.from == wall_time{} ? "up" : format_whole_seconds(e.from);
+  return start + " to " + format_whole_seconds(e.to);
+}
+
 std::string loss_text(const loss::entry& e) {
   const std::string nodes = join_with(e.nodes, ", ");
   const std::string lasted = age_text(e.lasted / std::chrono::seconds(1));
   std::string state = e.ongoing ? "ongoing for " + lasted : "ended";
   // After a single event, it is not yet known whether more will follow.
   if (e.ongoing && !e.held && e.lasted < std::chrono::seconds(1)) state = "recent";
-  // Every node may hold the same condition, which does not make it several events.
-  const bool repeats = e.times > 1 && !e.held;
-  const std::string events = repeats ? " in " + with_commas(e.times) + " events" : "";
-  const bool has_count = e.lines > 0 || repeats;
+  // The entry of a lost node comes from a healthy one.
+  const char* const nodes_head = e.code == "node_lines_lost" ? "  Reporter: " : "  Node:     ";
+  const std::string id(loss::subject_id_of(e));
   return printable(e.code) + (e.problem ? " (PROBLEM, " : " (") + state + ")\n" +
-         loss_field("  Time:     ",
-                    format_whole_seconds(e.from) + " to " + format_whole_seconds(e.to)) +
-         loss_field("  Affected: ", has_count ? loss::values_of(e)["lines"] + events : "") +
-         loss_field("  Subject:  ", e.subject) + loss_field("  Topic:    ", e.topic) +
-         loss_field("  Agent:    ", e.host) + loss_field("  Node:     ", nodes) +
-         loss_field("  Details:  ", loss::sentence_of(e)) +
+         loss_field("  Time:     ", time_range_text(e)) +
+         loss_field("  Affected: ", affected_text(e)) + loss_field("  Subject:  ", e.subject) +
+         loss_field("  ID:       ", id == e.subject ? "" : id) +
+         loss_field("  Topic:    ", e.topic) + loss_field("  Agent:    ", e.host) +
+         loss_field(nodes_head, nodes) + loss_field("  Details:  ", loss::sentence_of(e)) +
          loss_field("  Remedy:   ", loss::remedy_of(e));
 }
 

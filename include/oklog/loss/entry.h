@@ -59,6 +59,8 @@ struct entry {
 
 // Returns the agent's own ID, without the name of its token that the node puts in front of it.
 std::string_view agent_id_of(const entry& e);
+// Returns the value {id}, which distinguishes subjects with the same name, or else an empty string.
+std::string_view subject_id_of(const entry& e);
 // Returns true if `newer` has the later totals of the agent's entry `older`, under another token.
 bool is_resent_copy(const entry& newer, const entry& older);
 

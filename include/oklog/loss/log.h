@@ -29,7 +29,7 @@ inline constexpr duration agents_repeat_every = std::chrono::seconds(10);
 // Hides the entries that had no event after `at`, and ends the problems that began before it.
 struct dismissal {
   std::string code;     // Empty for all kinds.
-  std::string subject;  // Empty for all subjects. An agent's host name matches too.
+  std::string subject;  // Empty for all subjects. An agent's host name or an ID matches too.
   wall_time at;
 
   bool covers(const entry& e) const;

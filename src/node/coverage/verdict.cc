@@ -322,7 +322,7 @@ class judge {
     for (const declared_loss& loss : declared_losses(who_.roster)) {
       if (who_.to_ms < loss.from_ms || loss.to_ms < covers_from_ms()) continue;
       span& s = lost[loss.id];
-      s = {std::min(s.from_ms, loss.from_ms), std::max(s.to_ms, loss.to_ms)};
+      s = {std::min(s.from_ms, loss.from_ms), std::max(s.to_ms, loss.shown_to_ms())};
     }
     if (!lost.empty()) covered_.given_up.push_back(gap_of(lost));
   }

@@ -1,0 +1,36 @@
+#include "server/lost_node_report.h"
+
+#include <algorithm>
+#include <string>
+
+#include "node/coverage/declared_losses.h"
+#include "oklog/cluster/node_name.h"
+#include "oklog/loss/report.h"
+
+namespace oklog::node {
+
+void report_lost_node(const env::environment& env, storer& st, const membership& members,
+                      const ulid& id) {
+  std::uint64_t from_ms = ulid::ms_max;
+  std::uint64_t to_ms = 0;
+  for (const declared_loss& lost : declared_losses(st.roster().roster())) {
+    if (lost.id != id) continue;
+    from_ms = std::min(from_ms, lost.from_ms);
+    to_ms = std::max(to_ms, lost.shown_to_ms());
+  }
+  if (to_ms == 0) return;
+  // Queries give no start in this case, because any line within the retention period may be lost.
+  if (from_ms == 0) from_ms = st.log().promised().lowest() * window_ms;
+  // A replacement may already have the same name, so the entry also keeps the ID.
+  const cluster::member* const m = members.find(id);
+  std::string name = m != nullptr ? cluster::node_name_of(m->data) : "";
+  if (name.empty()) name = format(id);
+  loss::report(env, "node_lines_lost",
+               {.subject = name,
+                .from = from_unix_ms(static_cast<std::int64_t>(from_ms)),
+                .to = from_unix_ms(static_cast<std::int64_t>(to_ms)),
+                .values = {{"id", format(id)}}});
+  loss::report_end(env, "node_lines_lost", name);
+}
+
+}  // namespace oklog::node
