@@ -541,6 +541,24 @@ TEST_CASE_METHOD(with_one_ingester,
   }
 }
 
+TEST_CASE("forward: the agent logs an announced address that it rejects, but only once", "[node]") {
+  sim::world world(1);
+  fake_ingester one(world, "one");
+  one.welcome.ingesters.push_back({ulid::make(1, 2, 3), "two:99999"});
+  agent_lives a(world, "sender", {"log"});
+  a.config.spool = "/state";
+  a.lines = 5;
+  world.net().names().addresses["log"] = {one.host.ip()};
+  a.tail();
+  REQUIRE(world.run_until([&] { return !one.blocks.empty(); }, 1min));
+  world.run_for(20min);
+  const auto names_address = [](const sim::log_line& l) {
+    return l.text.find("ignoring the address") != std::string::npos &&
+           l.text.find("two:99999") != std::string::npos;
+  };
+  CHECK(std::ranges::count_if(a.host.log(), names_address) == 1);
+}
+
 TEST_CASE(
     "forward: the agent sends no lines if its configured address now leads to a different cluster",
     "[node]") {

@@ -60,6 +60,13 @@ TEST_CASE(
   CHECK(told(s) == "the result is complete up to 11:00:00 for 1 host");
   s.late = true;
   CHECK(told(s) == "the result is complete only up to 11:00:00 for 1 host");
+  s.late_hosts = {"web1"};
+  CHECK(told(s) == "the result is complete only up to 11:00:00 for 1 host (web1)");
+  s.hosts = s.complete = 9;
+  s.late_hosts.emplace_back("db\x1b[2J");
+  CHECK(told(s) ==
+        "the result is complete only up to 11:00:00 for all 9 hosts (furthest behind: web1, "
+        "db\\x1b[2J)");
   source_coverage none{1, 0, std::nullopt, false, false, {{"web1", 3, std::nullopt, false}}, 0};
   CHECK(told(none) == "web1 has not yet delivered 3 lines");
 }

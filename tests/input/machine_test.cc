@@ -138,6 +138,32 @@ TEST_CASE(
   }
 }
 
+env::awaitable<void> connect_many(env::environment env, env::endpoint to, std::size_t count,
+                                  std::vector<std::unique_ptr<env::stream>>* open) {
+  while (open->size() < count) {
+    auto made = co_await env.net.connect(to);
+    if (!made) co_return;
+    open->push_back(std::move(*made));
+  }
+}
+
+TEST_CASE("socket: the log names a rejected client, but not once per connection", "[input]") {
+  machine_at_work m;
+  socket_options o;
+  o.at = {m.host.ip(), 5140};
+  m.start(make_socket_input(m.host.env(), o));
+  m.world.run_for(100ms);
+  sim::host& client = m.world.add_host("client");
+  std::vector<std::unique_ptr<env::stream>> open;
+  m.world.run(connect_many(client.env(), o.at, 270, &open));
+  m.world.run_for(1s);
+  const auto names_client = [&](const sim::log_line& l) {
+    return l.text.find("rejected a client") != std::string::npos &&
+           l.text.find(client.ip()) != std::string::npos;
+  };
+  CHECK(std::ranges::count_if(m.host.log(), names_client) == 1);
+}
+
 // A stream that simulates the output and the exit status of a command.
 class printed final : public env::stream {
  public:

@@ -1,6 +1,7 @@
 // Tests how the status reports rejected senders, and lines that a node changes as they arrive.
 #include <algorithm>
 #include <catch2/catch.hpp>
+#include <map>
 
 #include "node/loss_scenarios.h"
 #include "node/one_node.h"
@@ -17,7 +18,10 @@ using namespace std::chrono_literals;
 constexpr std::uint8_t admin = 1;
 constexpr std::uint8_t shop = 2;
 constexpr std::uint8_t stranger = 3;
+constexpr std::uint8_t reader = 4;
 constexpr std::uint8_t no_token = 0;
+constexpr std::uint16_t api_port = 7650;
+constexpr std::uint16_t otlp_port = 4317;
 constexpr std::uint16_t syslog_port = 5514;
 constexpr std::uint16_t gelf_port = 12201;
 constexpr std::uint16_t fluent_port = 24224;
@@ -47,6 +51,11 @@ struct receiving_node : one_node {
     allow(by_token("shop write shop", shop, limit));
     REQUIRE(start());
   }
+  void restart() {
+    REQUIRE(stop() == 0);
+    REQUIRE(start());
+  }
+  void trust_client_as_proxy() { config.access.proxies = {client.ip() + "/32"}; }
 
   unsigned post(const std::string& url, std::string body, std::uint8_t token = no_token) {
     http::client_request r;
@@ -58,6 +67,34 @@ struct receiving_node : one_node {
     return world.run(asking(std::move(r))).status;
   }
   unsigned push(std::uint8_t token = no_token) { return post("/ingest/lines", lost_line(), token); }
+  // Sends a push as a proxy would on behalf of `address`.
+  unsigned push_from(const std::string& address, std::uint8_t token,
+                     const std::string& path = "/ingest/lines") {
+    http::client_request r;
+    r.method = http::method::post;
+    r.url = path;
+    r.body = lost_line();
+    r.headers = bearer(token);
+    r.headers.push_back({"X-Forwarded-For", address});
+    return world.run(asking(std::move(r))).status;
+  }
+  void export_log(std::uint8_t token) {
+    const std::string body =
+        R"({"resourceLogs":[{"scopeLogs":[{"logRecords":[{"body":{"stringValue":"a"}}]}]}]})";
+    session_peer peer(world, client.env(), {host.ip(), otlp_port});
+    REQUIRE(peer.say("POST /v1/logs HTTP/1.1\r\nHost: " + host.ip() +
+                     "\r\nContent-Type: application/json\r\nAuthorization: Bearer " +
+                     token_of(token) + "\r\nContent-Length: " + std::to_string(body.size()) +
+                     "\r\n\r\n" + body));
+    REQUIRE(peer.hears("HTTP/1.1 200"));
+  }
+  // Sends one line in a session, as an agent does.
+  void greet(std::uint8_t token) {
+    const std::string field = token == no_token ? "" : " token=" + token_of(token);
+    say(durable().port, "OKLOG/2 topic=shop" + field + "\nline\n");
+  }
+  // The handshake fails because the node has no certificate.
+  void try_tls(std::uint16_t port) { say(port, "\x16\x03\x01 hello"); }
   unsigned push_to_topic(const std::string& topic, std::uint8_t token = no_token) {
     const std::string body =
         R"({"streams":[{"stream":{"team":")" + topic + R"("},"values":[["0","s3cr3t"]]}]})";
@@ -87,6 +124,7 @@ struct receiving_node : one_node {
     world.run_for(3s);  // The node caches its status for two seconds.
     return parse_json(ask(http::method::get, "/-/status?nodes=1", bearer(admin)).body);
   }
+  std::string get_metrics() { return ask(http::method::get, "/metrics", bearer(admin)).body; }
   std::vector<loss::entry> entries() { return api::read_status(status()).losses; }
   // Returns the subjects of all problems, each followed by a space.
   std::string problems() {
@@ -126,8 +164,19 @@ const loss_scenario revoked = on_a_node("sender_rejected", 0, [](receiving_node&
 
 const loss_scenario wrong_token = on_a_node("stranger_rejected", 0, [](receiving_node& n) {
   n.start_with_shop();
+  n.keep_trying([&] { CHECK(n.push(stranger) == 401); });
+});
+
+const loss_scenario proxied = on_a_node("proxied_client_rejected", 0, [](receiving_node& n) {
+  n.trust_client_as_proxy();
+  n.start_with_shop();
   REQUIRE(n.push(shop) == 200);
   n.keep_trying([&] { CHECK(n.push(stranger) == 401); });
+});
+
+const loss_scenario unwanted_tls = on_a_node("tls_handshake_failed", 0, [](receiving_node& n) {
+  REQUIRE(n.start());
+  n.keep_trying([&] { n.try_tls(api_port); });
 });
 
 const loss_scenario store_only = on_a_node("pushed_to_store", 0, [](receiving_node& n) {
@@ -328,18 +377,140 @@ TEST_CASE_METHOD(receiving_node, "senders: enabling access control locks out eve
   CHECK(problems() == client.ip() + " ");
 }
 
-TEST_CASE_METHOD(receiving_node, "senders: a TLS error counts for a token only after a restart",
+TEST_CASE_METHOD(receiving_node,
+                 "K49: an address that delivered is locked out whatever token it now presents",
                  "[node]") {
-  const auto try_tls = [&] { say(durable().port, "\x16\x03\x01 hello"); };
-  start_with_shop();
-  say(durable().port, "OKLOG/2 topic=shop token=" + token_of(shop) + "\nline\n");
-  keep_trying(try_tls);
-  CHECK(problems().empty());
-  REQUIRE(stop() == 0);
+  const std::uint8_t token = GENERATE(no_token, stranger, reader);
+  const bool is_agent = GENERATE(false, true);
+  const bool restarts = GENERATE(false, true);
+  const auto send = [&](std::uint8_t with) { is_agent ? greet(with) : (void)push(with); };
+  allow(by_token("shop write shop", shop) + by_token("viewer read *", reader));
   REQUIRE(start());
-  keep_trying(try_tls);
-  CHECK(problems() == "shop ");
+  send(shop);
+  if (restarts) restart();
+  send(token);
+  CHECK(problems().empty());
+  keep_trying([&] { send(token); });
+  CHECK(problems() == client.ip() + " ");
+  CHECK(entries().at(0).topic == "shop");
+  CHECK(entries().at(0).times == 6);
+  CHECK_THAT(get_metrics(), Catch::Contains("oklog_status_warnings{code=\"sender_rejected\"} 1"));
+  send(shop);
+  CHECK(problems().empty());
+}
+
+TEST_CASE_METHOD(receiving_node, "K49: a wrong token is a note while its address still delivers",
+                 "[node]") {
+  start_with_shop();
+  keep_trying([&] {
+    greet(shop);
+    CHECK(push(stranger) == 401);
+  });
+  CHECK(problems().empty());
+}
+
+TEST_CASE_METHOD(receiving_node, "K49: an address is a stranger a day after its last delivery",
+                 "[node]") {
+  start_with_shop();
+  REQUIRE(push(shop) == 200);
+  host.leap_clocks(24h + 1min);
+  keep_trying([&] { CHECK(push(stranger) == 401); });
+  status_with("stranger_rejected", 0);
+}
+
+TEST_CASE_METHOD(receiving_node, "K49: a machine is not hidden by another that shares its token",
+                 "[node]") {
+  trust_client_as_proxy();
+  start_with_shop();
+  REQUIRE(push_from("192.0.2.1", shop) == 200);
+  keep_trying([&] {
+    CHECK(push_from("192.0.2.1", shop, "/ingest/line") == 404);
+    world.run_for(1s);
+    REQUIRE(push_from("192.0.2.2", shop) == 200);
+  });
+  CHECK(problems() == "192.0.2.1 ");
+  CHECK(entries().at(0).values.at("sender") == "shop at 192.0.2.1");
+}
+
+TEST_CASE_METHOD(receiving_node, "K49: the clients of a proxy are senders, but the proxy is not",
+                 "[node]") {
+  trust_client_as_proxy();
+  start_with_shop();
+  REQUIRE(push(shop) == 200);
+  REQUIRE(push_from("192.0.2.1", shop) == 200);
+  keep_trying([&] {
+    CHECK(push(stranger) == 401);
+    try_tls(api_port);
+    CHECK(push_from("192.0.2.1", stranger) == 401);
+    CHECK(push_from("192.0.2.2", stranger) == 401);
+  });
+  CHECK(problems() == "192.0.2.1 ");
+}
+
+TEST_CASE_METHOD(receiving_node, "K49: a syslog sender behind a proxy is known by its own address",
+                 "[node]") {
+  const auto send = [&] {
+    say(syslog_port, "PROXY TCP4 192.0.2.1 192.0.2.9 4711 514\r\n<11>line\n");
+  };
+  trust_client_as_proxy();
+  REQUIRE(start());
+  send();
+  REQUIRE(stop() == 0);
+  start_with_shop();
+  keep_trying(send);
+  CHECK(problems() == "192.0.2.1 ");
+}
+
+TEST_CASE_METHOD(receiving_node,
+                 "K49: a failed TLS handshake counts on the port to which the address delivered",
+                 "[node]") {
+  const std::map<std::uint16_t, std::function<void()>> deliveries{
+      {api_port, [&] { push(shop); }},
+      {otlp_port, [&] { export_log(shop); }},
+      {durable().port, [&] { greet(shop); }}};
+  const std::uint16_t used = GENERATE(values<std::uint16_t>({api_port, otlp_port, 7652}));
+  config.in.otlp = env::endpoint{"0.0.0.0", otlp_port};
+  start_with_shop();
+  deliveries.at(used)();
+  const bool restarts = GENERATE(false, true);
+  if (restarts) restart();
+  keep_trying([&] { try_tls(used == api_port ? otlp_port : api_port); });
+  status_with("tls_handshake_failed", 0);
+  CHECK(problems().empty());
+
+  keep_trying([&] { try_tls(used); });
+  CHECK(problems() == (restarts && used == durable().port ? "shop " : client.ip() + " "));
   CHECK_THAT(entries().at(0).values.at("reason"), Catch::Contains("-tls.cert"));
+  deliveries.at(used)();
+  CHECK(problems().empty());
+}
+
+TEST_CASE_METHOD(receiving_node, "K49: a port scan from a sender's address is no problem",
+                 "[node]") {
+  start_with_shop();
+  REQUIRE(push(shop) == 200);
+  keep_trying([&] {
+    for (const std::uint16_t port : {fast().port, durable().port, syslog_port, fluent_port}) {
+      say(port, "");
+      try_tls(port);
+    }
+  });
+  CHECK(problems().empty());
+  status_with("tls_handshake_failed", 0);
+}
+
+TEST_CASE_METHOD(receiving_node, "K49: the addresses in an older version's list stay known",
+                 "[node]") {
+  start_with_shop();
+  REQUIRE(push(shop) == 200);
+  REQUIRE(stop() == 0);
+  const std::string delivered = format_rfc3339(host.env().clock.now());
+  host.disk().plant_file(
+      config.in.path + "/senders.json",
+      R"({"senders":{"shop":{"ip":")" + client.ip() + R"(","delivered":")" + delivered + R"("}}})");
+  REQUIRE(start());
+  keep_trying([&] { CHECK(push(stranger) == 401); });
+  CHECK(problems() == client.ip() + " ");
 }
 
 TEST_CASE_METHOD(receiving_node, "senders: a wrong path is a problem only if nothing is delivered",

@@ -95,6 +95,7 @@ TEST_CASE("loss verdict: a rejected sender is no problem while another node acce
     api::input_peer peer;
     peer.from = sender;
     peer.last = delivered_ago;
+    peer.address = "192.0.2.1";
     accepting.inputs.emplace_back().peers = {peer};
     return api::verdict_of({{.id = "a", .name = "a", .state = "alive", .status = rejecting},
                             {.id = "b", .name = "b", .state = "alive", .status = accepting}})
@@ -102,6 +103,14 @@ TEST_CASE("loss verdict: a rejected sender is no problem while another node acce
   };
   CHECK(state_with("web", std::chrono::seconds(59)) == "ok");
   CHECK(state_with("web", std::chrono::seconds(61)) == "problem");
+  CHECK(state_with("db", std::chrono::seconds(1)) == "problem");
+
+  // Another sender's delivery matters only if the rejections were attributed to the whole address.
+  e.subject = "192.0.2.1";
+  CHECK(state_with("db", std::chrono::seconds(1)) == "problem");
+  e.values["address"] = e.subject;
+  CHECK(state_with("db", std::chrono::seconds(1)) == "ok");
+  e.values["address"] = e.subject = "192.0.2.2";
   CHECK(state_with("db", std::chrono::seconds(1)) == "problem");
 }
 

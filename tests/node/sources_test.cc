@@ -98,6 +98,8 @@ TEST_CASE("sources: only the hosts that the query could match are counted", "[no
   CHECK(alone.until == past_noon(-20min));
   CHECK(alone.late);
   CHECK(alone.lags());
+  CHECK(alone.late_hosts == std::vector<std::string>{"db1"});
+  CHECK(b.ask({{"topic", "web"}}).late_hosts.empty());
   CHECK(b.ask({{"where", "host~^web"}}).hosts == 1);
   CHECK(b.ask({{"where", "status=500"}}).hosts == 2);
   CHECK(b.ask({{"where", "env=prod"}}).hosts == 2);
@@ -129,6 +131,16 @@ TEST_CASE(
   REQUIRE(s.holding.size() == source_coverage::named_max);
   CHECK(s.holding.front().host == "cut8");
   CHECK(s.more == 4);
+}
+
+TEST_CASE("sources: if most hosts are late, the result names those that are furthest behind",
+          "[node]") {
+  told_book b;
+  b.say("ok", -1s);
+  for (int i = 0; i < 5; ++i) b.say("cut" + std::to_string(i), -1min - 1s * i, 0, 1min);
+  const source_coverage s = b.ask();
+  CHECK(s.holding.empty());
+  CHECK(s.late_hosts == std::vector<std::string>{"cut4", "cut3", "cut2"});
 }
 
 TEST_CASE("sources: an agent that stopped cleanly is not counted until it returns", "[node]") {

@@ -64,8 +64,9 @@ TEST_CASE(
     "coverage: what it says of those who write comes through, and a partial one claims nothing",
     "[query]") {
   coverage c;
-  const source_coverage said{
-      213, 212, from_unix_ms(5000), false, true, {{"web7", 1208, from_unix_ms(1000), true}}, 2};
+  const source_coverage said{213,   212,    from_unix_ms(5000),
+                             false, true,   {{"web7", 1208, from_unix_ms(1000), true}},
+                             2,     {"db1"}};
   c.sources = said;
   CHECK(parse_summary(to_json(c, {}))->covered.sources == said);
   CHECK(parse_summary(to_trailer(c, {}))->covered.sources == said);
@@ -82,6 +83,7 @@ TEST_CASE(
   REQUIRE(partial->covered.sources);
   CHECK_FALSE(partial->covered.sources->until);
   CHECK(partial->covered.sources->complete == 0);
+  CHECK(partial->covered.sources->late_hosts.empty());
   CHECK(partial->covered.sources->holding == said.holding);
 
   for (const char* wrong :
@@ -96,9 +98,11 @@ TEST_CASE("coverage: the longest names of hosts fit into a trailer", "[query]") 
   coverage c;
   c.sources.emplace();
   c.sources->hosts = ~0ULL;
+  c.sources->late_hosts.assign(source_coverage::late_hosts_max, std::string(103, '"'));
   for (std::size_t i = 0; i < source_coverage::named_max; ++i) {
     c.sources->holding.push_back({std::string(103, '"'), ~0ULL, from_unix_ms(1001), true});
   }
+  CHECK(to_trailer(c, {}).size() <= trailer_bytes_max);
   for (int i = 0; i < 100; ++i)
     c.add_missing(gap_kind::unreadable, "store " + std::to_string(i) + " does not answer");
   CHECK(to_trailer(c, {}).size() <= trailer_bytes_max);

@@ -77,6 +77,8 @@ class SourcesTest(oklog.Case):
         said = re.compile(rb"oklog query: the result is complete up to \S+ for 1 of 2 hosts; "
                           rb"web7 has delivered lines only up to \d\d:\d\d:\d\d( \(its agent has not reported recently\))?\n")
         oklog.until(lambda: said.fullmatch(node.query("first").stderr), "the sentence that names it")
+        alone = node.query("-where", "host=web7", "first").stderr
+        self.assertRegex(alone, rb"the result is complete only up to \S+ for 1 host \(web7\)\n")
 
         frozen.send_signal(signal.SIGCONT)
         self.nobody_lags(node)

@@ -46,6 +46,13 @@ test("sources: a notice names the hosts that still have queued lines", () => {
   assert.deepEqual(notices.value, []);
 });
 
+test("sources: a notice names the hosts if all of them are late", () => {
+  zone.value = "UTC";
+  saySources(said({ hosts: 1, complete: 1, complete_until: past, late: true, late_hosts: ["web1", 7] }));
+  assert.deepEqual(notices.value[0]?.details, ["web1: complete only up to 2026-01-02 12:03:04"]);
+  forgetSources();
+});
+
 test("sources: the UI shows nothing about lagging hosts if an older node does not report them", () => {
   const p = parseLine('{"coverage":"full","missing":[]}');
   assert.ok(p.kind === "coverage" && p.coverage.sources === undefined);
