@@ -51,6 +51,8 @@ TEST_CASE("verify: equal copies are sound", "[cmd]") {
   CHECK(r.partitions == 2);
   CHECK(has(report_text(in, r), "\nsound: "));
   CHECK(report_json(in, r)["sound"] == true);
+  CHECK(has(report_text(in, r), "\ncompared the replicas of 2 of 2 partitions\n"));
+  CHECK(report_json(in, r)["compared"] == 2);
 }
 
 TEST_CASE("verify: copies of equal count and other digest differ, and are named", "[cmd]") {

@@ -133,14 +133,36 @@ TEST_CASE(
                                  format(C)));
 }
 
+TEST_CASE("K52: plain `oklog forget` is suggested only if no lines can be lost", "[node]") {
+  prediction_world w;
+  w.dies(2);
+  const std::string accept_loss = "`oklog forget -accept-loss " + format(C) + "`";
+  CHECK(missing_member_notices(w).at(0).values.at("command") == "`oklog forget " + format(C) + "`");
+  SECTION("the node may have queued lines") {
+    cluster::ingester_entry queue;
+    queue.id = C;
+    REQUIRE(w.roster.put(queue));
+    CHECK(missing_member_notices(w).at(0).values.at("command") == accept_loss);
+  }
+  SECTION("the other replica is down too") {
+    w.members[1].state = cluster::state::left;
+    const auto notices = missing_member_notices(w);
+    REQUIRE(notices.size() == 2);
+    for (const api::notice& n : notices) CHECK(n.code == "member_needed");
+    CHECK(notices[1].values.at("command") == accept_loss);
+  }
+}
+
 TEST_CASE("prediction: if replicas cannot be replaced, the notice gives the reason and a remedy",
           "[node]") {
   prediction_world w;
   w.members[1].state = w.members[2].state = cluster::state::left;
   w.forgets(C);
-  auto said = missing_member_notices(w);
-  REQUIRE(said.size() == 2);
-  CHECK(said[1].text.find(
+  prediction_world two_stores = w;
+  REQUIRE(two_stores.roster.retire(B, {1, 0}));
+  auto said = missing_member_notices(two_stores);
+  REQUIRE(said.size() == 1);
+  CHECK(said[0].text.find(
             "because the replication factor is 2 but only 1 store is running. Add a store") !=
         std::string::npos);
   w.joins(D);

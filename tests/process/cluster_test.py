@@ -108,8 +108,7 @@ class Cluster(ClusterCase):
         self.assertEqual(nodes[1].query("-q", "x").returncode, 3)
         replaced = oklog.run("forget", "-store", nodes[0].api, name)
         self.assertEqual((replaced.returncode, replaced.stderr), (0, b""))
-        self.assertRegex(replaced.stdout, rb"\AThe node is forgotten\. .*\n"
-                                          rb"Lines that were still in its queue .* -accept-loss\.\n\Z")
+        self.assertIn(f"`oklog forget -accept-loss -store {nodes[0].api} {name}`", replaced.stdout.decode())
         self.assertEqual(nodes[1].query("-q", "x").returncode, 3)
         self.assertEqual(oklog.run("forget", "-accept-loss", "-store", nodes[0].api, name).returncode, 0)
         self.see(nodes[:2], "alive", "alive", "left")

@@ -1,5 +1,6 @@
 """A real disk that is really full: 64 MiB of memory mounted as a filesystem. Root may do so in most places."""
 import base64
+import json
 import os
 import random
 import socket
@@ -85,6 +86,27 @@ class SmallDisk(oklog.Case):
         self.assertEqual(oklog.send(n.durable, b"accepted\n"), b"")
         self.assertNotIn("the node has stopped accepting lines", n.log())
         self.assertRegex(oklog.run("status", "-store", n.api).stdout, rb"deleted\s+\S+\s+MB\s+of\s+its\s+trash\s+early")
+
+    def test_other_files_are_blamed_if_the_disk_has_its_reserve_but_no_space_for_a_segment(self):
+        n = self.node(*oklog.QUICK, where=self.disk)
+        n.log_path = os.path.join(self.where, "node.log")
+        n.start()
+        oklog.send(n.durable, random_lines(0.1, 1))
+        oklog.until(n.queue_is_empty, "the lines to be stored")
+        self.leave(8 * MIB)
+        sender = oklog.connect(n.durable)
+        self.addCleanup(sender.close)
+        sender.sendall(b"waits\n")
+        sender.shutdown(socket.SHUT_WR)
+
+        def problems():
+            return json.loads(oklog.run("status", "-json", "-store", n.api).stdout)["verdict"]["problems"]
+        oklog.until(lambda: "other files use" in str(problems()), "the cause")
+        [problem] = problems()
+        self.assertNotIn("oklog erase", problem)
+        os.remove(self.ballast)
+        self.assertEqual(sender.recv(1), b"")
+        oklog.until(lambda: not problems(), "the remedy to work")
 
     def send_until_held_back(self, n):
         """What was confirmed, and the connection that was not, which has sent self.piece."""

@@ -121,7 +121,7 @@ TEST_CASE("status: a dead node is called by its name, unless another has it too"
   const auto status = status_of(c, 0);
   const std::string warnings = status["attention"].dump();
   CHECK_THAT(warnings, Catch::Contains("\"node " + (shared ? id : "attic") + at + " is down"));
-  CHECK_THAT(warnings, Catch::Contains("`oklog forget " + id + "`"));
+  CHECK_THAT(warnings, Catch::Contains("`oklog forget -accept-loss " + id + "`"));
   CHECK_THAT(status["answers"].dump(), Catch::Contains("store " + id + " (attic)" + at));
 }
 

@@ -1,7 +1,9 @@
 // Tests that a store detects its missing segment files, and does not report false losses.
 #include "oklog/store/segment_list.h"
 
+#include "oklog/segment/names.h"
 #include "oklog/segment/segment_copy.h"
+#include "oklog/store/file_restore_job.h"
 #include "store/store_world.h"
 
 using namespace oklog;
@@ -140,6 +142,34 @@ TEST_CASE(
   s.world.list();
   s.disk.plant_file("/store/" + s.first->name, bytes);
   s.remove(s.second);
+  CHECK(s.after_restart().size() == 1);
+}
+
+TEST_CASE("K52: a deleted file is restored under its name, or is still reported as missing",
+          "[store]") {
+  listed_store s;
+  const std::string path = "/store/" + s.first->name;
+  const std::string bytes = *s.disk.contents(path);
+  s.remove(s.first);
+  const bool writable = GENERATE(true, false);
+  s.disk.set_read_only(!writable);
+  auto job = s.world.log().begin_restore(s.first);
+  REQUIRE(job);
+  CHECK(s.world.log().may_move_files_of(s.first->footer.partition));
+  CHECK_FALSE(s.world.log().begin_restore(s.first));
+  job->run();
+  CHECK(s.world.log().end_restore(*job).has_value() == writable);
+  CHECK((s.world.log().find(s.first->name) != s.first) == writable);
+  s.disk.set_read_only(false);
+  CHECK(s.disk.contents(path).value_or("") == (writable ? bytes : ""));
+  CHECK(s.after_restart().size() == (writable ? 0U : 1U));
+}
+
+TEST_CASE("K52: an unfinished file does not hide a missing file of the same partition", "[store]") {
+  listed_store s;
+  s.remove(s.first);
+  const store_name unfinished{s.first->footer.partition, format(ulid{1, 2}), segment_state::active};
+  s.disk.plant_file("/store/" + format(unfinished), "half a copy");
   CHECK(s.after_restart().size() == 1);
 }
 

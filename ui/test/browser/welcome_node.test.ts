@@ -85,9 +85,9 @@ test("names: an idle UI notices that a node is down, and shows the node's name",
   await w.text("#members", /^Problem/);
   await w.page.locator("#members").click();
   // The suggested command identifies the node by its ID, but the sentences must use its name.
-  const warnings = await w.text(".attention", /Node attic at \S+ has been down since.*run oklog forget [0-9A-Z]{26}/);
+  const warnings = await w.text(".attention", /Node attic at \S+ has been down since.*run oklog forget -accept-loss [0-9A-Z]{26}/);
   assert.equal(warnings.match(/has been down|is down/g)!.length, 1, warnings);
-  assert.doesNotMatch(warnings.replace(/oklog forget [0-9A-Z]{26}/g, ""), /[0-9A-Z]{10}/);
+  assert.doesNotMatch(warnings.replace(/oklog forget -accept-loss [0-9A-Z]{26}/g, ""), /[0-9A-Z]{10}/);
   assert.deepEqual((await w.page.locator(".nodes b[title]").allTextContents()).sort(), ["attic", "cellar"]);
   await w.screenshot("dead-node");
   await w.close();

@@ -57,6 +57,12 @@ test("codes: the translation of a loss includes its agent, its node and the numb
   assert.equal(readLoss({ code: "input_failing", held: true }).dismissal, undefined);
 });
 
+test("codes: the remedy for a full disk is translated by its own code", () => {
+  words.value = zh;
+  const values = { nodes: "n1, n2", node: "n1", remedy: "English", remedy_code: "disk_needs_space", path: "/data", free: "3 MB" };
+  assert.match(said({ text: "", code: "disk_full", values }), /^n1, n2 的磁盘.*\/data 所在磁盘仅剩 3 MB/);
+});
+
 test("codes: each error for a rejected document has a translation with the same placeholders", () => {
   for (const [code, english] of Object.entries(ofDocuments)) assert.deepEqual(names(refusalsZh[code] ?? ""), names(english), code);
   assert.deepEqual(Object.keys(refusalsZh).filter((code) => !(code in ofDocuments || code in refusals)), []);
