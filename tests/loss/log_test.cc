@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <catch2/catch.hpp>
 
-#include "oklog/loss/kinds.h"
+#include "loss/slot.h"
 #include "testing/sim/world.h"
 
 namespace oklog::loss {
@@ -11,13 +11,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Returns the code of a kind that is remembered, is only a note, and may come from an agent.
-std::string note_code() {
-  const auto fits = [](const kind& k) {
-    return k.origin == origin::agent && k.effect == effect::lost && !k.problem_after;
-  };
-  return std::string(std::ranges::find_if(all_kinds(), fits)->code);
-}
+// This kind is remembered, is only a note, and may come from an agent.
+constexpr kind_code note = "spool_full";
 
 struct one_log {
   one_log() { start(); }
@@ -37,12 +32,22 @@ struct one_log {
   }
   entry agents_entry(const std::string& subject, std::uint64_t lines) {
     entry e;
-    e.code = note;
+    e.code = note.row().code;
     e.subject = subject;
     e.id = 7;
     e.lines = e.times = lines;
     e.from = e.to = e.began = e.last = host.env().clock.now();
     return e;
+  }
+  std::ptrdiff_t entries_of(const std::string& host_name) {
+    const auto is_listed = [&](const entry& e) { return !e.overflow && e.host == host_name; };
+    return std::ranges::count_if(losses->entries(), is_listed);
+  }
+  entry only_overflow() {
+    std::vector<entry> all = losses->entries();
+    std::erase_if(all, [](const entry& e) { return !e.overflow; });
+    REQUIRE(all.size() == 1);
+    return all.front();
   }
 
   sim::world world{1};
@@ -50,7 +55,6 @@ struct one_log {
   bool has_directory = host.env().fs.make_dirs("/data").has_value();
   std::optional<metrics_registry> registry;
   std::optional<log> losses;
-  std::string note = note_code();
 };
 
 TEST_CASE_METHOD(one_log, "loss log: events of one subject add up until an hour passes without one",
@@ -64,7 +68,7 @@ TEST_CASE_METHOD(one_log, "loss log: events of one subject add up until an hour 
   CHECK(only_entry().to == host.env().clock.now());
   report(env(), note, {.subject = "a"});
   CHECK(values_of(only_entry()).at("lines") == "at least 7 lines");
-  CHECK(registry->text().find("oklog_loss_lines_total{kind=\"" + note + "\"} 7") !=
+  CHECK(registry->text().find("oklog_loss_lines_total{kind=\"spool_full\"} 7") !=
         std::string::npos);
   pass(61min);
   report(env(), note, {.subject = "a", .lines = 1});
@@ -89,12 +93,147 @@ TEST_CASE_METHOD(one_log, "loss log: an entry survives a crash and is shown for 
   CHECK(losses->entries().empty());
 }
 
-TEST_CASE_METHOD(one_log, "loss log: a damaged file is reported and does not prevent a start",
+TEST_CASE_METHOD(one_log, "K51: a damaged loss log is reported until the report is cleared",
                  "[loss]") {
-  REQUIRE(env::write_file(host.env().fs, "/data", "losses.json", "{\"losses\": [{"));
+  const std::string text = GENERATE("", "{}", R"({"losses": [{)", R"({"losses": [{"code": 1}]})");
+  REQUIRE(env::write_file(host.env().fs, "/data", "losses.json", text));
   start();
-  CHECK(host.log().back().text.find("cannot read the loss log") != std::string::npos);
+  CHECK(is_sign_of_damage(only_entry()));
+  CHECK(host.disk().contents("/data/losses.json.damaged") == text);
+  const wall_time noticed = only_entry().last;
+  pass(1h);
+  host.crash();
+  host.start();
+  start();
+  world.run(losses->tick());
+  CHECK(only_entry().last == noticed);
+  SECTION("by a dismissal") {
+    losses->set_dismissals({{"loss_log_damaged", "", host.env().clock.now()}});
+  }
+  SECTION("by deleting the damaged file") {
+    REQUIRE(host.env().fs.remove("/data/losses.json.damaged"));
+    world.run(losses->tick());
+    start();
+  }
+  SECTION("by the time at which the forgotten entries would have expired") {
+    pass(remembered_for);
+  }
   CHECK(losses->entries().empty());
+}
+
+TEST_CASE_METHOD(one_log, "K51: damage is reported although the new file was never written",
+                 "[loss]") {
+  REQUIRE(env::write_file(host.env().fs, "/data", "losses.json.damaged", "{"));
+  start();
+  CHECK(is_sign_of_damage(only_entry()));
+}
+
+TEST_CASE_METHOD(one_log, "K51: a host that floods every kind evicts only its own entries",
+                 "[loss]") {
+  for (std::size_t i = 0; i < entries_per_kind_max; ++i) {
+    losses->accept("db", "db1", {agents_entry(std::to_string(i), 1)});
+  }
+  for (int run = 0; run < 30; ++run) {
+    pass(1min);
+    for (const kind& k : all_kinds()) {
+      entry e = agents_entry("", 1);
+      e.code = k.code;
+      losses->accept("cron#" + std::to_string(run), "web1", {e});
+    }
+  }
+  CHECK(entries_of("db1") == 25);
+  CHECK(entries_of("web1") == 200);
+}
+
+TEST_CASE_METHOD(one_log, "K51: one sender's entries do not evict those of another", "[loss]") {
+  report(env(), "labels_cut", {.subject = "quiet"});
+  for (int i = 0; i < 150; ++i) {
+    pass(61min);
+    report(env(), "labels_cut", {.subject = "noisy"});
+  }
+  CHECK(std::ranges::count(losses->entries(), "quiet", &entry::subject) == 1);
+  CHECK(only_overflow().entries == 125);
+}
+
+TEST_CASE_METHOD(one_log,
+                 "loss log: if many hosts fill a kind, the one with the most entries yields",
+                 "[loss]") {
+  for (std::size_t i = 0; i < shared_entries_per_kind_max + 5; ++i) {
+    pass(1s);
+    const std::string id = std::to_string(i);
+    losses->accept(id, i >= 50 && i < 60 ? "busy" : id, {agents_entry("", 1)});
+  }
+  CHECK(entries_of("0") == 1);
+  CHECK(entries_of("busy") == 5);
+}
+
+TEST_CASE_METHOD(one_log, "loss log: an overflow entry counts an agent's repeated totals once",
+                 "[loss]") {
+  entry first = agents_entry("", 3);
+  losses->accept("first", "web1", {first});
+  for (std::size_t run = 0; run <= entries_per_kind_max; ++run) {
+    pass(1s);
+    losses->accept(std::to_string(run), "web1", {agents_entry("", 2)});
+  }
+  CHECK(sentence_of(only_overflow()) ==
+        "agent web1: the loss log has no room for 2 more entries of the kind spool_full, which "
+        "affect 5 lines");
+  CHECK(remedy_of(only_overflow()) == note.row().remedy);
+  world.run(losses->flush());
+  start();
+  first.lines = first.times = 4;
+  losses->accept("first", "web1", {first});
+  losses->accept("first", "web1", {first});
+  CHECK(only_overflow().lines == 6);
+  CHECK(only_overflow().entries == 2);
+}
+
+TEST_CASE_METHOD(one_log, "loss log: entries that an agent has summed up are not counted again",
+                 "[loss]") {
+  metrics_registry agents_registry;
+  log agents_log(host.env(), agents_registry);
+  for (int i = 0; i < 40; ++i) {
+    agents_log.report(note, {.subject = std::to_string(i), .lines = 1});
+    pass(2min);
+    losses->accept("id", "web1", agents_log.entries());
+  }
+  CHECK(entries_of("web1") == 25);
+  CHECK(only_overflow().entries == 15);
+  CHECK(only_overflow().lines == 15);
+}
+
+TEST_CASE_METHOD(one_log, "loss log: later reasons do not hide earlier ones", "[loss]") {
+  const auto reject = [this](const std::string& reason) {
+    report(env(), "stranger_rejected", {.subject = "a", .values = {{"reason", reason}}});
+  };
+  reject("invalid");
+  reject("invalid");
+  CHECK(values_of(only_entry()).at("reason") == "invalid");
+  reject("slow");
+  world.run(losses->flush());
+  start();
+  CHECK(values_of(only_entry()).at("reason") == "slow (once); earlier: invalid (2 times)");
+  for (int i = 0; i < 100; ++i) reject("retry in " + std::to_string(i) + " seconds");
+  reject("too large");
+  for (std::size_t i = 1; i < 20; ++i) reject(std::string(i, 'x'));
+  CHECK(only_entry().reasons.size() == reasons_max);
+  CHECK_THAT(sentence_of(only_entry()),
+             Catch::Contains("invalid (2 times)") && Catch::Contains("too large (once)"));
+}
+
+TEST_CASE_METHOD(one_log, "loss log: renaming an agent's token does not duplicate its entries",
+                 "[loss]") {
+  entry e = agents_entry("a", 3);
+  e.topic = "shop";
+  losses->accept("old/id", "web1", {e});
+  const entry on_another_node = only_entry();
+  losses->accept("new/id", "web1", {e});
+  CHECK(only_entry().agent == "new/id");
+  CHECK(merged({on_another_node, only_entry()}).size() == 1);
+  CHECK(merged({only_entry(), on_another_node}).size() == 1);
+  e.topic = "billing";
+  losses->accept("billing/id", "web1", {e});
+  CHECK(merged(losses->entries()).size() == 2);
 }
 
 TEST_CASE_METHOD(one_log, "loss log: a flood stays bounded, and keeps its total and other kinds",

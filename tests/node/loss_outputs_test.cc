@@ -280,7 +280,17 @@ const loss_scenario node_lost_scenario("node_lines_lost", [] {
   c.kill(1);
   REQUIRE(c.all_see(1, "dead", 2min));
   REQUIRE(c.post(0, "/-/forget?accept-loss&name=" + id) / 100 == 2);
-  CHECK(c.only("node_lines_lost").subject == id);
+  const loss::entry lost = c.only("node_lines_lost");
+  CHECK(loss::subject_id_of(lost) == id);
+  CHECK(lost.to <= lost.last);
+  return c.report();
+});
+
+const loss_scenario damaged_log_scenario("loss_log_damaged", [] {
+  output_cluster c;
+  c.stop(0);
+  REQUIRE(env::write_file(c.host(0).stored(), c.config[0].st.log.path, "losses.json", "{"));
+  REQUIRE(c.start(0));
   return c.report();
 });
 

@@ -68,6 +68,49 @@ class AgentLosses(AgentCase):
         listed = oklog.run("status", "-losses", "-store", node.api, env={"OKLOG_TOKEN": admin}).stdout.decode()
         self.assertEqual(listed.count("spool_damaged"), 1, listed)
 
+        node.stop()
+        self.private_file("access", pathlib.Path(access).read_text(encoding="ascii").replace("agents", "renamed"))
+        node.start()
+        send("fourth", writer)
+        oklog.until(lambda: b'"renamed/' in node.get("/-/status", {"Authorization": "Bearer " + admin})[-1], "the new name")
+        listed = oklog.run("status", "-losses", "-store", node.api, env={"OKLOG_TOKEN": admin}).stdout.decode()
+        self.assertEqual(listed.count("spool_damaged"), 1, listed)
+
+    def test_a_damaged_loss_log_makes_both_lists_incomplete_until_they_are_cleared(self) -> None:
+        node = self.node().start()
+        flags = ("-file", self.append("app.log", "hello\n"), node.durable)
+        agent = self.agent(*flags)
+        self.stored(node, "hello")
+        for damages in (True, False):
+            agent.terminate()
+            agent.wait()
+            if damages:
+                self.append("spool/losses.json", '{"losses": [{')
+            agent = self.agent(*flags)
+            oklog.until(lambda: codes_at(self.agent_api) == ["loss_log_damaged"], "the agent to list the damage")
+            self.assertEqual(oklog.run("status", "-losses", "-agent", self.agent_api).returncode, 3)
+        oklog.until(lambda: codes_at(node.api) == ["loss_log_damaged"], "the node to list the damage")
+        listed = oklog.run("status", "-losses", "-store", node.api)
+        self.assertEqual(listed.returncode, 3)
+        self.assertIn(b"! The loss log of the agent ", listed.stdout)
+        self.assertEqual(oklog.run("status", "-dismiss", "loss_log_damaged", "-store", node.api).returncode, 0)
+        oklog.until(lambda: oklog.run("status", "-losses", "-store", node.api).returncode == 0, "the cluster's list")
+        pathlib.Path(self.where, "spool/losses.json.damaged").unlink()
+        oklog.until(lambda: oklog.run("status", "-losses", "-agent", self.agent_api).returncode == 0, "the agent's list")
+
+    def test_many_skipped_files_have_one_overflow_note_with_a_count_and_a_remedy(self) -> None:
+        node = self.node().start()
+        for i in range(60):
+            pathlib.Path(self.where, f"{i}.log").write_bytes(b"\x7fELF\x02\x01" + bytes(range(256)) * 8 + b"%d" % i)
+        self.agent("-file", self.where + "/*.log", node.durable)
+
+        def screen() -> str:
+            return " ".join(oklog.run("status", "-store", node.api).stdout.decode().split())
+
+        oklog.until(lambda: "no room for 35 more entries of the kind file_skipped" in screen(), "the overflow entry")
+        self.assertEqual(screen().count("no room"), 1)
+        self.assertRegex(screen(), r"no room [^.]*\. If you need those lines")
+
     def test_a_built_in_agent_uses_the_loss_log_of_its_node(self) -> None:
         node = self.node("-file", self.append("app.log", "hello\n")).start()
         self.stored(node, "hello")

@@ -1,8 +1,10 @@
 """Tests `oklog status -losses`, `-dismiss` and `oklog health`, with loss logs that are written before the nodes start."""
+import http.client
 import http.server
 import json
 import os
 import pathlib
+import re
 import threading
 import time
 import unittest
@@ -87,6 +89,20 @@ class Cluster(Case):
         self.assertNotIn("dismiss", self.command(n1, "config", "export", "-json"))
         self.command(n1, "backup", self.where + "/backup")
 
+    def test_a_lost_node_is_named_and_has_the_same_time_range_as_in_queries(self):
+        n1, n2 = self.pair([], [])
+        self.wait_until_ok(n1)
+        lost_id = n2.name()
+        n2.kill()
+        self.see([n1], "alive", "dead")
+        self.assertEqual(oklog.run("forget", "-accept-loss", "-store", n1.api, "n2").returncode, 0)
+        listed = oklog.run("status", "-losses", "-store", n1.api).stdout.decode()
+        self.assertIn(f"  Subject:  n2\n  ID:       {lost_id}\n  Reporter: n1\n  Details:  node n2 was removed", listed)
+        start, end = re.search(r"Time: +(\S+) to (\S+)", listed).groups()
+        self.assertLessEqual(end, stamp(0))
+        self.assertRegex(n1.query("-from", "1h").stderr.decode(), f"are missing (between {start} and|up to) {end}")
+        self.assertEqual(self.command(n1, "status", "-dismiss", "node_lines_lost", lost_id), "Dismissed 1 entry.\n")
+
     def test_a_team_sees_only_its_own_topics_and_only_an_admin_can_dismiss(self):
         access = self.private_file("access")
         admin = self.make_token(access, "ops", "-may", "admin")
@@ -128,6 +144,50 @@ class OneNode(Case):
             self.assertIn(reason, self.command(node, "status", "-dismiss", *words, code=code))
         self.assertIn("unexpected argument", self.command(node, "status", "web1", code=2))
         self.assertEqual(self.subjects(node), ["web1"])
+
+    def test_a_damaged_file_makes_the_list_incomplete_for_every_token_until_it_is_dismissed(self):
+        access = self.private_file("access")
+        admin = self.make_token(access, "ops", "-may", "admin")
+        team = self.make_token(access, "ana", "-may", "read", "-topics", "shop")
+        node = restart_with(self.node("-access", access).start(), cut_labels("web1"), {**cut_labels("web2"), "lines": "x"})
+        self.assertEqual(node.stop(), 0)
+        node.start()
+        for token in (admin, team):
+            listed = self.command(node, "status", "-losses", token=token, code=3)
+            self.assertRegex(listed, r"(?s)Subject:  web1.*may be incomplete:\n! The loss log .*was damaged")
+            self.assertEqual(self.where in listed, token == admin)
+        self.assertNotIn("unrecognized file", node.log())
+        self.command(node, "status", "-dismiss", "loss_log_damaged", token=admin)
+        self.assertEqual(self.subjects(node, token=admin), ["web1"])
+
+    def test_the_runs_of_one_host_have_one_note_and_do_not_evict_another_host(self):
+        def run_on(host, number):
+            return {**cut_labels(""), "code": "spool_full", "agent": f"{host}#{number}", "host": host, "values": {}}
+
+        node = restart_with(self.node().start(), run_on("db1", 0), *(run_on("web1", i) for i in range(30)))
+        screen = " ".join(oklog.run("status", "-store", node.api).stdout.decode().lower().split())
+        self.assertEqual(re.findall(r"agent (\w+): the agent dropped (\d+) lines", screen), [("db1", "4"), ("web1", "100")])
+        self.assertEqual(screen.count("no room for 5 more entries of the kind spool_full, which affect 20 lines"), 1, screen)
+
+    def test_a_full_log_of_the_previous_release_opens_whole(self):
+        kinds = ("labels_cut", "lines_split", "line_cut_off", "timestamps_invalid", "spool_full", "file_skipped",
+                 "file_deleted", "file_replaced")
+        entries = [{**cut_labels("web1"), "code": kind, "id": i} for kind in kinds for i in range(25)]
+        entries += [{**cut_labels("", ""), "code": kind, "overflow": True} for kind in kinds]
+        node = restart_with(self.node().start(), *entries)
+        self.assertEqual(len(json.loads(node.get("/-/status")[2])["losses"]), 208)
+        self.assertIn("no room for more entries", " ".join(self.command(node, "status", "-losses").split()))
+
+    def test_the_list_names_every_reason_for_a_senders_rejections(self):
+        node = self.node().start()
+        for encoding in ("identity", "identity", "gzip"):
+            connection = http.client.HTTPConnection(*oklog.place(node.api), timeout=oklog.PATIENCE)
+            self.addCleanup(connection.close)
+            connection.request("POST", "/v1/logs", "{", {"Content-Type": "application/json", "Content-Encoding": encoding})
+            self.assertGreaterEqual(connection.getresponse().status, 400)
+        listed = " ".join(self.command(node, "status", "-losses").split())
+        self.assertRegex(listed, r"gzip.* \(once\); earlier: not valid JSON .* \(2 times\)")
+        self.assertIn("Affected: an unknown number of lines in 3 rejected connections or requests", listed)
 
     def test_the_readiness_routes_succeed_if_the_loss_log_cannot_be_read(self):
         node = self.node().start()
