@@ -2,7 +2,7 @@
 
 import { number } from "../words/words.ts";
 import { sendChange, type SaveResult } from "./documents.ts";
-import { asText, count, entries, part, text, texts, time } from "./json.ts";
+import { asText, count, entries, list, part, text, texts, time } from "./json.ts";
 import type { Notice } from "./said.ts";
 
 // Selects the entries to dismiss. `kind` may be "all", and an empty subject selects all subjects.
@@ -19,12 +19,16 @@ export interface Loss {
 
 export function readLoss(j: unknown): Loss {
   const [code, subject, host] = [text(j, "code"), text(j, "subject"), text(j, "host")];
+  const reasons = list(j, "reasons").map((reason) => `${text(reason, "text")} (×${number(count(reason, "times") ?? 0)})`);
+  const summed = count(j, "entries");
   const values = {
     topic: text(j, "topic"),
     ...Object.fromEntries(entries(j, "values").map(([name, value]) => [name, asText(value)])),
     subject,
     lines: linesOf(j),
     times: number(count(j, "times") ?? 0),
+    ...(reasons.length > 0 && { reason: reasons.join("; ") }),
+    ...(summed && { entries: number(summed) }),
     ...(host && { agent: host }),
     ...(part(j, "overflow") === true && { overflow: "1" }),
   };

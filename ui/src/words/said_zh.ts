@@ -32,6 +32,7 @@ export const noticesZh: Record<string, string> = {
   only_copy_damaged: "{n} 个数据文件已损坏；这是唯一的存储节点，丢失的日志无法恢复。仍可读取的部分会保留到期满",
   segments_lost: "损坏或缺失的数据文件无法从副本恢复，日志（{lines}）可能已丢失。请检查磁盘；如有备份，请从备份恢复这些文件",
   queue_lines_lost: "接收节点队列中的文件无法完整读取，日志（{lines}）可能已丢失。请检查 -ingest.path 所在的磁盘",
+  loss_log_damaged: "丢失记录未能完整读取，更早的丢失可能没有列出。请检查磁盘，并在进程自身的日志中查找这些丢失，然后运行 `oklog status -dismiss loss_log_damaged`。如需清除采集端自己的列表，请删除其缓冲区目录中的 losses.json.damaged",
   node_lines_lost: "节点 {subject} 已用 -accept-loss 移除，它可能持有某些日志（{lines}）的唯一副本。如果发送方仍有这些日志，请重新发送",
   topic_forbidden: "{sender} 推送的部分日志被拒绝，因为它无权写入相应的主题，例如 {topic}；请把这些主题加入访问文件中它的那一行，或停止发送",
   too_many_topics: "本节点已达到每小时 {n} 个主题的上限，已让 {sender} 稍后重发新主题（例如 {topic}）的日志；请改用取值较少的标签来生成主题",
@@ -571,10 +572,10 @@ export const warningsZh: Record<string, string> = {
 
 // Adds the parts that a node puts around a notice's template: who reported it, and how many similar entries there are.
 export function extended(template: string, code: string, values: Record<string, string>): string {
-  const { reporter, agent, overflow, more, lines = "", remedy_code: remedyCode = "" } = values;
+  const { reporter, agent, overflow, entries, more, lines = "", remedy_code: remedyCode = "" } = values;
   const remedy = Object.hasOwn(noticesZh, remedyCode) ? noticesZh[remedyCode]! : "{remedy}";
   const [found, atLeast, n] = /^(?:some|(at least )?([\d,]+)) lines?$/.exec(lines) ?? [];
-  const sentence = overflow ? `${code} 类条目过多，未单独列出的条目涉及{lines}` : template.replace("{remedy}", remedy);
+  const sentence = overflow ? `${code} 类条目过多，未单独列出的${entries ? " {entries} 个" : ""}条目涉及{lines}。处理方法见同类的其他条目` : template.replace("{remedy}", remedy);
   return [
     reporter && "{reporter}：",
     agent && !sentence.includes("{agent}") && "采集端 {agent}：",

@@ -51,9 +51,11 @@ test("codes: the translation of a loss includes its agent, its node and the numb
   words.value = zh;
   const values = { sender: "web1", input: "Loki", labels: "pod", reporter: "n2", more: "4" };
   assert.match(said({ text: "", code: "labels_cut", values }), /^n2：来自 web1.*还列出了 4 个同类条目$/);
-  const { notice, dismissal } = readLoss({ code: "labels_cut", host: "db1", overflow: true, lines: 1200, uncounted: true });
-  assert.match(said(notice), /^采集端 db1：labels_cut 类条目过多.*至少 1,200 行日志$/);
+  const { notice, dismissal } = readLoss({ code: "labels_cut", host: "db1", overflow: true, entries: 7, lines: 1200, uncounted: true });
+  assert.match(said(notice), /^采集端 db1：labels_cut 类条目过多.* 7 个条目涉及至少 1,200 行日志。处理方法/);
   assert.deepEqual(dismissal, { kind: "labels_cut", subject: "db1" });
+  const reasons = [{ text: "invalid", times: 4 }, { text: "slow", times: 2 }];
+  assert.match(said(readLoss({ code: "sender_rejected", values: { reason: "slow" }, reasons }).notice), /invalid \(×4\); slow \(×2\)/);
   assert.equal(readLoss({ code: "input_failing", held: true }).dismissal, undefined);
 });
 
