@@ -1,4 +1,5 @@
-// Keeps the entries of a loss log within its limits, and sums up the rest in overflow entries.
+// Keeps the entries of a loss log within its limits, and sums up the rest in overflow entries
+// (rule K51).
 #pragma once
 
 #include <cstdint>
