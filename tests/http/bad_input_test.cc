@@ -257,6 +257,32 @@ TEST_CASE("http server: slow headers and slow bodies are closed in time", "[http
   CHECK(silent.took < 154s);
 }
 
+TEST_CASE("http server: a sender that freezes holds the memory for bodies for a minute", "[http]") {
+  server_limits limits;
+  limits.body_bytes = 1000;
+  limits.bodies_bytes = 2'100'000;
+  served at(limits);
+  const auto reflect = [&at](const request& r, responder& out) { return echo(at.s, r, out); };
+  at.routes.add(route(method::post, "/large", scope::write, reflect)).body_bytes_max = 2'000'000;
+  at.start();
+  const auto push = [](std::size_t bytes) {
+    return post("/large", "Content-Length: " + std::to_string(bytes) + "\r\n",
+                std::string(bytes, 'a'));
+  };
+  std::string sent = push(2'000'000);
+  SECTION("in the middle of its body") {
+    sent.pop_back();
+  }
+  SECTION("before it reads the response") {}
+  const env::endpoint to{at.here.ip(), 80};
+  const auto frozen = at.world.run(at.there.env().net.connect(to)).value();
+  REQUIRE(at.world.run(frozen->write(sent)));
+  at.world.run_for(50s);
+  CHECK(at.ask(push(200'000)).status() == 503);
+  at.world.run_for(13s);
+  CHECK(at.ask(push(200'000)).status() == 200);
+}
+
 TEST_CASE("http server: a route may take longer targets, but no longer headers", "[http]") {
   served web;
   const auto hello = [&web](const request& r, responder& out) { return say_hello(web.s, r, out); };

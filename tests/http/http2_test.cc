@@ -169,6 +169,33 @@ TEST_CASE_METHOD(http2_server, "http2: a slow body is refused, and the connectio
   CHECK_FALSE(client.is_closed());
 }
 
+TEST_CASE_METHOD(http2_server, "http2: a body that stalls after a large start frees its memory",
+                 "[http]") {
+  const bool trickles = GENERATE(false, true);
+  limits.bodies_bytes = 325'000;
+  const std::string piece(16'000, 'x');
+  const std::string data = frames::encode(frames::kind::data, 0, 1, piece);
+  http2_client stalled(*this);
+  stalled.send(frames::begin_post(1, "/slow"));
+  for (int i = 0; i < 20; ++i) {  // A steady sender may take longer than a minute.
+    world.run_for(5s);
+    stalled.send(data);
+  }
+  for (int i = 0; i < 5; ++i) {
+    world.run_for(10s);
+    if (trickles) stalled.send(frames::encode(frames::kind::data, 0, 1, "x"));
+  }
+  http2_client other(*this);
+  other.send(frames::post(1, "/slow", piece));
+  CHECK_THAT(other.body(1), Catch::Contains("too many large requests"));
+  CHECK(stalled.body(1).empty());
+  world.run_for(11s);
+  other.send(frames::post(3, "/slow", piece));
+  world.run_for(4s);
+  CHECK(other.body(3) == piece);
+  CHECK_THAT(stalled.body(1), Catch::Contains("stalled"));
+}
+
 TEST_CASE_METHOD(http2_server, "http2: streams are limited per connection and per node", "[http]") {
   limits.http2.streams = 2;
   limits.http2.node_streams = 3;
@@ -243,6 +270,7 @@ TEST_CASE_METHOD(http2_server, "http2: headers that do not end close the connect
     const std::string block = "\x40\x01x\x64" + std::string(100, 'y') + std::string(1000, '\xbe');
     client.send(frames::encode(frames::kind::continuation, 0, 1, block));
     CHECK_THAT(client.goaways(), Catch::Contains("too long"));
+    CHECK_THAT(client.body(1), Catch::Contains("16 KiB in total"));
   }
   CHECK(client.is_closed());
 }

@@ -1,6 +1,7 @@
 #include "oklog/intake/otlp.h"
 
 #include <catch2/catch.hpp>
+#include <cmath>
 #include <functional>
 
 #include "intake/protobuf.h"
@@ -160,6 +161,53 @@ TEST_CASE("otlp: record bodies of every type are converted") {
   CHECK(json_line_of(R"({"body":"tea"})") == "tea");
   CHECK(json_line_of(R"({"body":{"intValue":"many"},"attributes":[]})") == "many");
   CHECK(json_line_of(R"({"body":{"arrayValue":{}}})") == "[]");
+}
+
+TEST_CASE("otlp: null and unknown JSON members are ignored at every level") {
+  const exported e(otlp_format::json, R"({"future":[1],"resource_logs":null,"resourceLogs":[
+      {"resource":null,"scopeLogs":null,"future":[1]},
+      {"future":{"a":1},"resource":{"future":1,"attributes":[{"future":1,"key":"service.name",
+         "value":{"intValue":null,"future":"x","stringValue":"shop"}}]},
+       "scopeLogs":[{"scope":null,"logRecords":null,"future":[1]},
+         {"scope":{"name":null,"attributes":null},"logRecords":[
+           {"body":{"stringValue":null,"intValue":"5"},"timeUnixNano":null,"severityNumber":null,
+            "spanId":"00f067aa0ba902b7","span_id":null,"future":{"body":"x"},"attributes":[
+              {"key":"a","value":{"doubleValue":null}},{"key":"b","value":null},
+              {"key":"c","value":{"future":{},"boolValue":true}},
+              {"key":"d","value":{"kvlistValue":{"future":{"key":"x","value":"y"}}}}]}]}]}]})");
+  CHECK(e.faults.empty());
+  REQUIRE(e.records.size() == 1);
+  CHECK(e.records[0].text == "5 c=true span_id=00f067aa0ba902b7");
+  CHECK(e.records[0].labels.find("service.name=shop") != std::string::npos);
+  CHECK(exported(otlp_format::json, R"({"resourceLogs":null})").outcome);
+}
+
+TEST_CASE("otlp: a list or map is stored as valid JSON whatever its values are") {
+  using row = std::pair<std::string, std::string>;
+  for (const row& value :
+       std::vector<row>{{R"({"doubleValue":null})", "null"},
+                        {R"({"boolValue":null})", "null"},
+                        {R"({"intValue":{}})", "null"},
+                        {R"({"doubleValue":NaN})", R"("NaN")"},
+                        {R"({"doubleValue":"Infinity"})", R"("Infinity")"},
+                        {"-Infinity", R"("-Infinity")"},
+                        {R"({"intValue":"-007"})", R"("-007")"},
+                        {R"({"intValue":"0"})", "0"},
+                        {R"({"arrayValue":null})", "null"},
+                        {R"({"arrayValue":{"values":null}})", "[]"},
+                        {R"({"arrayValue":{"future":1}})", "[]"},
+                        {R"({"stringValue":[NaN]})", R"("[NaN]")"},
+                        {"{\"stringValue\":\"a\xff\"}", "\"a\xef\xbf\xbd\""},
+                        {R"({"stringValue":"\u0041\/\\"})", R"("\u0041\/\\")"}}) {
+    CHECK(json_line_of(R"({"body":{"arrayValue":{"values":[1,)" + value.first + "]}}}") ==
+          "[1," + value.second + "]");
+  }
+  const writing list = [](pbf_writer& values) {
+    inside(values, 1, [](pbf_writer& v) { v.add_double(4, std::nan("")); });
+    inside(values, 1, [](pbf_writer& v) { v.add_double(4, -HUGE_VAL); });
+  };
+  const writing body = [&](pbf_writer& any) { inside(any, 5, list); };
+  CHECK(line_of([&](pbf_writer& r) { inside(r, 5, body); }) == R"(["NaN","-Infinity"])");
 }
 
 TEST_CASE("otlp: only very large and very small numbers are written with an exponent") {

@@ -164,6 +164,7 @@ class Front(socketserver.ThreadingTCPServer):
         self.is_controller = False  # A KRaft controller supports none of the requests that clients need.
         self.produced = 0  # The number of Produce requests.
         self.fetched_by = []  # The connection of each Fetch request.
+        self.fetched_bytes = 0  # The total size of the Fetch responses.
         self.replaced = {}
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
 
@@ -186,6 +187,8 @@ class Front(socketserver.ThreadingTCPServer):
                     if kind == FETCH:
                         self.fetched_by.append(client_address)
                     response = self.reject_login(kind, asked) if self.rejects_logins else self.relay(kind, asked, mock, responses)
+                    if kind == FETCH:
+                        self.fetched_bytes += len(response)
                     request.sendall(frame(response))
 
     def relay(self, kind, asked, mock, responses):

@@ -7,6 +7,7 @@ import re
 import signal
 import subprocess
 import tempfile
+import time
 import unittest
 
 import documented
@@ -59,6 +60,11 @@ class Command:
     def end(self, how=signal.SIGTERM):
         self.process.send_signal(how)
         return self.process.wait(oklog.PATIENCE)
+
+    def received_bytes(self):
+        """Returns the number of bytes that the process has received on its open connections to the broker."""
+        sockets = subprocess.run(["ss", "-tinpHO", "dst", kafka.open], capture_output=True, text=True, check=True).stdout
+        return sum(map(int, re.findall(rf"pid={self.process.pid},.*bytes_received:(\d+)", sockets)))
 
     def status(self):
         return oklog.run("status", "-agent", self.api)
@@ -269,6 +275,32 @@ class RecreatedTopics(KafkaCase):
         for agent in agents.values():
             self.assert_stored_once(agent, agent.name, sent)
             agent.wait_until_healthy()
+
+    def test_an_idle_topic_is_not_downloaded_again_but_a_new_one_of_the_same_length_is_read(self):
+        kafka.create("idle")
+        sent = [line + b"." * 1000 for line in numbered("old", 0, 500)]
+        kafka.send("idle", sent, "-X", "linger.ms=500")
+        agents = [self.reader("idle-" + library, "idle", "-kafka.set=session.timeout.ms=30000", env=env)
+                  for library, env in libraries().items()]
+        for agent in agents:
+            self.assert_stored_once(agent, agent.name, sent)
+        history = []
+
+        def is_quiet():
+            """Returns true if the agents have received less than one batch in 25 seconds, which includes a check."""
+            now, total = time.monotonic(), sum(agent.received_bytes() for agent in agents)
+            history.append((now, total))
+            return any(now - then > 25 and 0 <= total - before < 200_000 for then, before in history)
+        oklog.until(is_quiet, "the downloads to stop", 90)
+        for agent in agents:
+            agent.process.send_signal(signal.SIGSTOP)
+        kafka.delete("idle")
+        kafka.create("idle")
+        kafka.send("idle", numbered("new", 0, 500))
+        for agent in agents:
+            agent.process.send_signal(signal.SIGCONT)
+        for agent in agents:
+            self.assert_stored_once(agent, agent.name, sent + numbered("new", 0, 500))
 
     def test_a_compacted_message_does_not_cause_a_topic_to_be_read_again(self):
         kafka.create("compact", settings={"cleanup.policy": "compact", "segment.ms": 100, "min.cleanable.dirty.ratio": 0})

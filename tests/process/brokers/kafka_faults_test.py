@@ -89,6 +89,25 @@ class Reading(FaultCase):
         self.assert_all_are_there(numbered(b"old", 500) + self.recreate(800))
         self.assertIn("the Kafka topic was recreated", self.log())
 
+    def test_an_idle_topic_is_not_downloaded_again_but_its_recreation_is_noticed(self):
+        old = [b"%05d %s" % (n, b"." * 1000) for n in range(300)]
+        self.broker.kcat("logs", old, "-X", "linger.ms=500")
+        _, api = self.reader()
+        self.wait_for_records(len(old))
+
+        def wait_for_check():
+            """Returns the number of bytes that were fetched until the next check had ended."""
+            reading, before = max(set(self.front.fetched_by), key=self.front.fetched_by.count), self.front.fetched_bytes
+            since = len(self.front.fetched_by)
+            oklog.until(lambda: set(self.front.fetched_by[since:]) - {reading}, "a check")
+            oklog.until(lambda: self.front.fetched_by[-4:] == [reading] * 4, "the end of the check")
+            return self.front.fetched_bytes - before
+        oklog.until(lambda: len(self.front.fetched_by) > 10, "the consumer's idle fetches")
+        # The first checks compare the messages that have just been read.
+        self.assertTrue(any(wait_for_check() < 100_000 for _ in range(4)))
+        self.assertEqual(self.error(api), "")
+        self.assert_all_are_there(old + self.recreate(301))
+
     def test_a_restarted_agent_does_not_apply_its_saved_offset_to_a_recreated_topic(self):
         process, _ = self.reader("-kafka.start=latest")
         oklog.until(lambda: "reading from Kafka" in self.log(), "a partition")

@@ -10,6 +10,7 @@ import subprocess
 import time
 import unittest
 
+import caddy
 import oklog
 
 CLIENT = ["/usr/bin/python3", os.path.join(os.path.dirname(oklog.__file__), "grpc_client.py")]
@@ -126,7 +127,8 @@ class Grpc(OtlpCase):
                 (call(b"", METRICS), "UNIMPLEMENTED", "oklog accepts only logs"),
                 (call(b"", "/grpc.health.v1.Health/Check"), "UNIMPLEMENTED", "LogsService/Export"),
                 (call(b"{"), "INVALID_ARGUMENT", "not a valid protobuf"),
-                (call(b"x", repeat=33 << 20), "RESOURCE_EXHAUSTED", "too large"),
+                (call(b"x", repeat=33 << 20), "RESOURCE_EXHAUSTED", "too large; the limit is 32 MiB"),
+                (call(b"x", compression="Gzip", repeat=65 << 20), "RESOURCE_EXHAUSTED", "decompression; the limit is 64 MiB"),
                 (call(b"", padding="x" * 20_000), "RESOURCE_EXHAUSTED", "headers are too long")):
             result = channel.one(refused)
             self.assert_result(result, code, message)
@@ -134,6 +136,34 @@ class Grpc(OtlpCase):
         self.assert_result(channel.one(call(batch(range(3)))), "OK")
         self.assertEqual(self.n.metric("oklog_tls_handshakes_total"), 1)
         self.assertEqual(self.numbers(), [0, 1, 2])
+
+    def test_metadata_of_any_size_gets_a_permanent_error_with_the_limit(self) -> None:
+        self.start()
+        for metadata in ({"padding": "x" * 70_000}, {"padding": "x" * 500_000}, {f"key{n}": "x" * 1000 for n in range(90)}):
+            channel = Channel(self, self.n.api)
+            self.assert_result(channel.one(call(batch(range(1000), padding=1000), **metadata)), "RESOURCE_EXHAUSTED",
+                               "gRPC metadata entries, and 16 KiB in total")
+            oklog.until(lambda: b"headers are too long" in oklog.run("status", "-losses", "-store", self.n.api).stdout,
+                        "an entry in the loss log")
+        self.assertEqual(self.numbers(), [])
+
+    def test_every_status_reaches_a_client_behind_a_proxy(self) -> None:
+        """Caddy offers both HTTP versions, so the API port chooses HTTP/1.1."""
+        access = self.private_file("access", "everyone read * open\n")
+        writer = "Bearer " + self.make_token(access, "shop", "-may", "write", "-limit", "1kB/s")
+        ca = self.start_with_tls("-access", access)
+        channel = Channel(self, caddy.start(self, self.n.api, os.path.dirname(ca)), ca)
+        for sent, code, message in (
+                (call(b"", authorization="Bearer x"), "UNAUTHENTICATED", '"oklog token"'),
+                (call(b"", TRACES), "UNIMPLEMENTED", "oklog accepts only logs"),
+                (call(b"{", authorization=writer), "INVALID_ARGUMENT", "not a valid protobuf"),
+                (call(b"", padding="x" * 70_000), "RESOURCE_EXHAUSTED", "16 KiB in total"),
+                (call(batch(range(1000), padding=1000), authorization=writer), "OK", ""),
+                (call(batch(range(1)), authorization=writer), "UNAVAILABLE", "rate limit")):
+            result = channel.one(sent)
+            self.assert_result(result, code, message)
+            self.assertEqual(b"RetryInfo" in bytes.fromhex(result["details"]), code == "UNAVAILABLE")
+        self.assertEqual(self.numbers(), list(range(1000)))
 
     def test_tokens_topics_and_masks_apply(self) -> None:
         access = self.private_file("access")

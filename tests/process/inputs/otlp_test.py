@@ -45,6 +45,14 @@ class Requests(elastic_test.Node):
             self.assertEqual((got, told["Content-Type"], answer), (status, headers["Content_Type"], said))
         self.assertEqual(self.numbers(), [1, 1])
 
+    def test_null_and_unknown_members_are_ignored_and_a_map_is_stored_as_valid_json(self) -> None:
+        values = {"average": {"doubleValue": None}, "ratio": {"doubleValue": float("nan")},
+                  "count": {"future": [1], "stringValue": None, "intValue": "5"}, "tags": {"arrayValue": {"future": 1}}}
+        body = {"kvlistValue": {"values": [{"key": key, "value": value} for key, value in values.items()]}}
+        for sent in (request({"body": body, "attributes": None, "future": {"a": 1}}), b'{"resourceLogs":null}'):
+            self.assertEqual(self.ask("POST", LOGS, sent, **JSON)[::2], (200, b"{}"))
+        self.assertEqual(self.n.lines("-from", "1h"), b'{"average":null,"ratio":"NaN","count":5,"tags":[]}\n')
+
     def test_a_repeated_request_is_stored_once(self) -> None:
         at = time.time_ns() - 10**9
         body = gzip.compress(request(*({"timeUnixNano": at + i * 10**6, "body": f"number {i}"} for i in range(50))))
