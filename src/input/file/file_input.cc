@@ -10,6 +10,7 @@
 #include "input/file/file_input_impl.h"
 #include "input/file/file_names.h"
 #include "input/file/file_rules.h"
+#include "input/file/file_zeros.h"
 #include "oklog/base/backoff.h"
 #include "oklog/base/text.h"
 #include "oklog/env/task_group.h"
@@ -21,6 +22,7 @@ namespace {
 
 // While lines arrive slowly, wait this long to collect a larger batch.
 constexpr duration gather_time = std::chrono::milliseconds(20);
+constexpr duration reserved_poll = std::chrono::seconds(1);
 constexpr duration kept_open = std::chrono::seconds(5);
 // A missing file is remembered this long, because its directory may be temporarily unavailable.
 constexpr duration forget_after = std::chrono::hours(24);
@@ -211,6 +213,15 @@ boot_time file_input::impl::look_at(followed_file& f, boot_time now) {
     f.news = true;
   } else if (readable && joins_lines(f) && f.tried < 1 && is_over(f.grown, record_wait)) {
     f.tried = 1;
+    f.news = true;
+  }
+  // A program that fills reserved space through a memory mapping causes no change notifications.
+  const bool may_be_filled =
+      f.bytes - f.text_bytes() >= nul_run.size() && f.trouble.empty() &&
+      (f.gone ? now - f.grown < gone_wait : !f.rotated() || now - f.grown < quiet_wait);
+  if (may_be_filled && f.active && (!f.gone || f.opened) &&
+      is_over(f.reserved->polled, reserved_poll)) {
+    f.reserved->polled = now;
     f.news = true;
   }
   if (f.other && !f.gone) f.news = true;
@@ -404,13 +415,15 @@ read_order file_input::impl::order_for(const followed_file& f, boot_time now) co
   if (!f.opened) order.within = rule.is.within;
   order.starts = rule.starts;
   const duration quiet = now - f.grown;
-  order.bytes = f.bytes;
+  order.bytes = f.text_bytes();
+  order.expects_reserved = f.reserved && f.left() == 0;
+  order.search_reserved = f.must_search_reserved(now);
   order.was_empty = f.bytes == 0 && !f.state->was_read();
   if (!f.state->was_read()) order.after_ms = order_of_log(f).last_timestamp_before(f);
   order.quiet = quiet >= record_wait;
   order.last = quiet >= (f.gone ? gone_wait : f.rotated() ? quiet_wait : written_wait);
   order.gone = f.gone.has_value();
-  order.last_unless_written = !f.gone && quiet >= quiet_wait;
+  order.last_unless_written = !f.gone && !order.expects_reserved && quiet >= quiet_wait;
   const bool late = f.within_old_bytes() || now - f.all_read > just_written;
   order.dated = rule.is.time == line_time::line || (rule.is.time == line_time::automatic && late);
   order.live = !late;
@@ -465,6 +478,9 @@ env::awaitable<void> file_input::impl::read(files which) {
   for (followed_file* f : which) {
     orders.push_back(order_for(*f, now));
     lent.push_back(lend_next(*f, orders.back()));
+    if (!orders.back().search_reserved) continue;
+    f->reserved->searched = now;
+    f->reserved->searched_modified = f->modified;
   }
   std::vector<std::string> buffers(which.size());
   for (std::string& buffer : buffers) {
@@ -616,12 +632,7 @@ void file_input::impl::take_outcome(followed_file& f, const file_reading& readin
     report("input_dates_ambiguous", f.rule, {.subject = f.path});
   }
   const boot_time now = env_.clock.boot();
-  if (f.bytes != reading.facts.bytes) {
-    f.grown = now;
-    f.tried = 0;
-  }
-  f.bytes = reading.facts.bytes;
-  f.modified = reading.facts.modified;
+  f.note_size(reading, now);
   move_on(f, reading.after);
   f.other.reset();
   f.trouble = reading.why;
@@ -725,7 +736,7 @@ env::awaitable<void> file_input::impl::begin_anew(followed_file& f) {
     f.state = std::make_shared<const file_state>(std::move(fresh));
     f.opened.reset();
     f.other.reset();
-    f.bytes_when_found = f.bytes;
+    f.bytes_when_found = f.text_bytes();
     f.backlog = true;
     f.passed_over = false;
     f.tried = 0;

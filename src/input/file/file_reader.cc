@@ -6,6 +6,7 @@
 #include "input/file/file_containers.h"
 #include "input/file/file_midnights.h"
 #include "input/file/file_search.h"
+#include "input/file/file_zeros.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf8.h"
 #include "oklog/grep/text_source.h"
@@ -51,7 +52,27 @@ file_format detect_format(std::string_view text) {
 // Leaves out a run of NUL bytes, because a writer may have reserved that space for later lines.
 text_hash unread_head(std::string_view text) {
   text = text.substr(0, known_bytes);
-  return hash_of(text.substr(0, text.find(std::string_view("\0\0\0\0", 4))));
+  return hash_of(text.substr(0, text.find(nul_run)));
+}
+
+// Moves the position past the existing text of an uncompressed file.
+result<> move_to_end(file_text& text, std::uint64_t file_bytes, file_state& s) {
+  TRY_LET(std::uint64_t bytes, end_of_text(text, file_bytes));
+  if (is_wide(s.format)) bytes = std::min(bytes + bytes % 2, file_bytes) / 2 * 2;
+  const std::uint64_t from = bytes - std::min<std::uint64_t>(bytes, 64 * known_bytes);
+  std::string buffer;
+  TRY_LET(const std::string_view tail, text.load(from, bytes - from, buffer));
+  // Start after the last line feed, so that a partly written line is later read in full.
+  const std::size_t feed = is_wide(s.format) ? tail.npos : tail.rfind('\n');
+  const std::size_t end = feed == tail.npos ? tail.size() / 2 * 2 : feed + 1;
+  s.offset = from + end;
+  s.within_line = feed == tail.npos && !is_wide(s.format) && s.offset > 0;
+  s.notes.clear();
+  if (s.offset > 0) s.note(tail.substr(0, end), s.modified);
+  TRY_LET(const std::string_view head,
+          text.load(0, std::min<std::uint64_t>(known_bytes, s.offset), buffer));
+  s.head = hash_of(head);
+  return {};
 }
 
 class reader {
@@ -133,8 +154,12 @@ class reader {
   result<> cut_some() {
     const std::size_t share = is_wide(state_.format) ? 2 : 1;
     const std::size_t most = sink::add_bytes_max / share;
-    const auto stuck = [&] { return out_.parts.empty() && state_.offset == order_.state->offset; };
-    for (std::size_t size = order_.bytes_max / share;; size = std::min(4 * size, most)) {
+    const std::uint64_t begin = state_.offset;
+    const auto stuck = [&] { return out_.parts.empty() && state_.offset == begin; };
+    // A small read is enough to confirm that reserved space is still empty.
+    const bool is_poll = order_.expects_reserved && ms_of(out_.facts.modified) == state_.modified;
+    for (std::size_t size = is_poll ? 2 * known_bytes : order_.bytes_max / share;;
+         size = std::min(4 * size, most)) {
       TRY(cut(size));
       if (!stuck()) return {};
       if (!full_ || size >= most) break;
@@ -150,7 +175,7 @@ class reader {
     TRY_LET(const std::string_view first, text->load(0, header_search_bytes, buffer));
     std::string top =
         is_wide(state_.format) ? decode_utf16(first, state_.format) : std::string(first);
-    const bool may_grow = first.size() < header_search_bytes;
+    const bool may_grow = first.size() < header_search_bytes || first.ends_with(nul_run);
     if (may_grow) top.resize(top.rfind('\n') + 1);
     std::string columns = csv_columns(state_.source, top);
     if (columns.empty() && may_grow && may_precede_header(top)) return {};
@@ -202,6 +227,9 @@ class reader {
   // Verifies that the file still has the known content up to the saved position.
   result<> find_place(bool fresh) {
     file_text& text = *out_.opened->text;
+    if (fresh && !text.packed() && !state_.notes.empty() && state_.ahead == 0) {
+      TRY(undo_skip_of_reserved_space());
+    }
     if (!state_.has_text() || (text.packed() && !fresh)) return {};
     if (state_.offset == 0) {
       const bool same = compare_text(text, state_).is == text_likeness::degree::whole;
@@ -263,20 +291,16 @@ class reader {
     }
     full_ = window.size() == wanted;
     std::string_view news = window.substr(std::min(known, window.size()));
-    const bool hole =
-        full_ && state_.offset == 0 && !text.packed() && news.find_first_not_of('\0') == news.npos;
-    if (hole) {
-      TRY_LET(const std::uint64_t begin, begin_of_text(news.size()));
-      if (begin > 0) {
-        begin_behind_hole(begin);
-        return cut(size);
-      }
-    }
     if (state_.format == file_format::unknown && state_.offset == 0) {
       state_.format = detect_format(news);
     }
+    out_.text_end.reset();
+    TRY_LET(const bool passed_hole, handle_nuls(news));
+    if (passed_hole) return cut(size);
     if (!is_wide(state_.format)) revise_format(news.substr(0, news.rfind('\n') + 1));
     cut_rules rules = rules_for(size);
+    // The reserved space of a compressed file will never be filled.
+    if (text.packed() && size >= line_bytes_max && news.ends_with(nul_run)) rules.last = true;
     if (news.size() < rules.skip[0]) rules.skip = {};  // The file has been truncated.
     if (order_.columns || order_.fields_lines) stop_before_fields_line(news, rules);
     const bool ends = !full_ && (rules.quiet || rules.last) && news.size() <= sink::add_bytes_max;
@@ -336,7 +360,7 @@ class reader {
     rules.line_bytes_max = line_bytes_max;
     rules.skip = skip_;
     if (size < line_bytes_max && (full_ || order_.next)) return rules;
-    const bool still = order_.bytes == out_.facts.bytes;
+    const bool still = order_.bytes == out_.text_end.value_or(out_.facts.bytes);
     // A record in a file that was just renamed may continue in a file that is not known yet.
     rules.quiet = order_.quiet && still && (out_.named || order_.gone);
     rules.last = !full_ && (out_.opened->text->packed() || (order_.last && still));
@@ -360,25 +384,70 @@ class reader {
     return std::string(*first);
   }
 
-  // A writer without O_APPEND continues at its old offset after a truncation, which leaves NUL
-  // bytes before its text. Returns the offset of the text, or 0 if there is no text yet.
-  result<std::uint64_t> begin_of_text(std::uint64_t from) {
-    std::string buffer;
-    for (std::uint64_t at = from;;) {
-      TRY_LET(const std::string_view part,
-              out_.opened->text->load(at, sink::add_bytes_max, buffer));
-      if (part.empty()) return std::uint64_t{0};
-      const std::size_t text = part.find_first_not_of('\0');
-      if (text != part.npos) return at + text;
-      at += part.size();
+  // Removes the file's reserved space from the end of `news`. If `news` lies within a hole instead,
+  // this moves the position past the hole and returns true. A writer without O_APPEND leaves such a
+  // hole, because it continues at its old offset after a truncation.
+  result<bool> handle_nuls(std::string_view& news) {
+    file_text& text = *out_.opened->text;
+    const std::size_t first = news.find('\0');
+    if (first == news.npos || text.packed()) return false;
+    std::size_t size = news.find_last_not_of('\0') + 1;
+    if (is_wide(state_.format)) {
+      size += size % 2;
+    } else if (first < size) {
+      // A writer that fills reserved space may have overtaken the read, which only looks like a
+      // hole.
+      TRY_LET(const bool is_hole, has_nuls_at(text, state_.offset + first, 1));
+      if (!is_hole) {
+        news = news.substr(0, first);
+        full_ = true;
+        return false;
+      }
     }
+    if (size >= news.size() || (full_ && !news.ends_with(nul_run))) return false;
+    TRY_LET(const bool ends_in_nuls,
+            has_nuls_at(text, out_.facts.bytes - std::min(out_.facts.bytes, nul_run.size()),
+                        nul_run.size()));
+    const bool reserved = !full_ || ends_in_nuls;
+    if (full_ && size == 0 && state_.ahead == 0 && (!reserved || order_.search_reserved)) {
+      TRY_LET(const std::uint64_t begin, begin_of_text(text, state_.offset + news.size()));
+      TRY_LET(const bool is_hole, has_nuls_at(text, state_.offset, nul_run.size()));
+      if (begin > 0 && is_hole) {
+        begin_behind_hole(is_wide(state_.format) ? begin / 2 * 2 : begin);
+        return true;
+      }
+    }
+    if (!reserved) return false;
+    news = news.substr(0, size);
+    full_ = false;
+    out_.text_end = state_.offset + size;
+    return false;
   }
 
   void begin_behind_hole(std::uint64_t begin) {
     const std::string nothing(known_bytes, '\0');
-    state_.head = hash_of(nothing);
+    if (state_.offset == 0) state_.head = hash_of(nothing);
     state_.offset = begin;
     state_.note(nothing, order_.now);
+  }
+
+  // Version 0.6.0 and earlier could move the position to the end of the reserved space. This moves
+  // it back to where the text ended, so that the lines that were written there are read.
+  result<> undo_skip_of_reserved_space() {
+    std::vector<file_note>& notes = state_.notes;
+    if (notes.back().before != hash_of(std::string(known_bytes, '\0')) || !head_fits()) return {};
+    if (notes.size() > 1) {
+      const file_note& previous = notes[notes.size() - 2];
+      if (state_.offset - previous.offset >= line_bytes_max || !before_fits(previous)) return {};
+      state_.offset = previous.offset;
+      if (state_.head.bytes > previous.offset) state_.head = previous.before;
+      notes.pop_back();
+      went_back_ = true;
+    } else if (state_.offset == out_.facts.bytes) {  // The agent began to follow the file here.
+      TRY(move_to_end(*out_.opened->text, out_.facts.bytes, state_));
+      went_back_ = true;
+    }
+    return {};
   }
 
   bool dates_itself() const {
@@ -640,15 +709,7 @@ result<file_state> state_at_end(env::filesystem& fs, const std::optional<allowed
     s.note(first.substr(0, known_bytes), s.modified);
     return s;
   }
-  const std::uint64_t from = facts.bytes - std::min<std::uint64_t>(facts.bytes, 64 * known_bytes);
-  TRY_LET(const std::string_view tail, text->load(from, 64 * known_bytes, buffer));
-  // Start after the last line feed, so that a partly written line is later read in full.
-  const std::size_t feed = is_wide(s.format) ? tail.npos : tail.rfind('\n');
-  const std::size_t end = feed == tail.npos ? tail.size() / 2 * 2 : feed + 1;
-  s.offset = from + end;
-  s.within_line = feed == tail.npos && !is_wide(s.format) && s.offset > 0;
-  s.head = hash_of(first.substr(0, std::min<std::size_t>(known_bytes, s.offset)));
-  if (s.offset > 0) s.note(tail.substr(0, end), s.modified);
+  TRY(move_to_end(*text, facts.bytes, s));
   return s;
 }
 

@@ -32,7 +32,7 @@ struct read_order {
   bool anew = false;                 // True if the lines will go into new streams.
   std::string zone = {};             // For timestamps without a zone. Detected if empty.
   env::time_zones* zones = nullptr;  // This machine's time zones.
-  // See cut_rules. This and `last` apply only if the file's size is still `bytes`.
+  // See cut_rules. This and `last` apply only if the text's size is still `bytes`.
   bool quiet = false;
   bool last = false;
   bool gone = false;                 // True if a scan could not find the file under any name.
@@ -41,7 +41,10 @@ struct read_order {
   // a copy, or whether the log has rotated in the meantime.
   bool was_empty = false;
   std::uint64_t after_ms = 0;  // For an unread file, the last timestamp of the log's older files.
-  std::uint64_t bytes = 0;
+  std::uint64_t bytes = 0;     // The file's size when it was last seen, without any reserved space.
+  bool expects_reserved =
+      false;                     // True if the last read found only reserved space at the position.
+  bool search_reserved = false;  // If true, all of the reserved space is searched for text.
   std::size_t bytes_max = sink::add_bytes_max;
   std::uint64_t now = 0;     // In Unix ms.
   std::uint64_t stamp = 0;   // `now` on the ingesters' clock, or 0 to use this machine's clock.
@@ -74,6 +77,9 @@ struct file_reading {
   std::string why;             // Also set if a compressed file was read but is damaged.
   bool unclear_dates = false;  // True if the day and month are ambiguous, as in 03/04/2026.
   env::file_facts facts;
+  // The offset at which the file's reserved space begins (see file_zeros.h), if the read reached
+  // it.
+  std::optional<std::uint64_t> text_end;
   bool named = true;  // False if the file was renamed or removed.
   std::shared_ptr<open_file> opened;
   std::vector<read_part> parts;

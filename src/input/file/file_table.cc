@@ -130,11 +130,37 @@ void followed_file::forget_other_text() {
   bytes = std::max(seen_bytes, state->offset);
 }
 
+void followed_file::note_size(const file_reading& reading, boot_time now) {
+  const std::uint64_t before = text_bytes();
+  bytes = reading.facts.bytes;
+  modified = reading.facts.modified;
+  if (reading.text_end) {
+    if (!reserved) reserved = reserved_space{.polled = now};
+    reserved->begin = *reading.text_end;
+    // Lines that are written into the reserved space later are new lines.
+    bytes_when_found = std::min(bytes_when_found, *reading.text_end);
+  } else {
+    reserved.reset();
+  }
+  if (text_bytes() == before) return;
+  grown = now;
+  tried = 0;
+}
+
+// A writer may leave a gap and continue further on. The searches for its text are spaced so that
+// they read about 1 MB per second on average.
+bool followed_file::must_search_reserved(boot_time now) const {
+  if (!reserved || left() > 0 || reserved->searched_modified == modified) return false;
+  const std::chrono::milliseconds pause((bytes - text_bytes()) / 1000);
+  const bool is_first = reserved->searched_modified == wall_time();
+  return is_first || gone || rotated() || now - reserved->searched >= pause;
+}
+
 void followed_file::note_reading(boot_time now) {
   if (state->offset >= seen_bytes) {
     read_to = std::max(read_to, seen);
     seen = now;
-    seen_bytes = bytes;
+    seen_bytes = text_bytes();
   }
   if (left() == 0) read_to = std::max(read_to, now);
 }
@@ -410,6 +436,7 @@ void file_table::place(followed_file& f, const found_file& found, boot_time now)
   f.awaits_scan = false;
   if (changed) {
     if (found.facts.bytes < f.bytes) f.passed_over = false;
+    if (found.facts.bytes != f.bytes) f.reserved.reset();
     f.bytes = found.facts.bytes;
     f.modified = found.facts.modified;
     f.grown = now;
@@ -446,6 +473,7 @@ void file_table::take(const surveyed& found, boot_time now, bool first) {
   const bool successor = found.is == surveyed::verdict::successor;
   if (successor) {
     f->opened.reset();
+    f->reserved.reset();
     free_place(*f);
     f->state = found.state;
     f->other.reset();

@@ -28,6 +28,15 @@ inline constexpr duration search_time = std::chrono::minutes(10);
 
 struct file_origin;
 
+// Describes the NUL bytes at the end of a preallocated file (see file_zeros.h).
+struct reserved_space {
+  std::uint64_t begin = 0;
+  boot_time polled{};
+  // When all of the space was last searched for text, and the file's modification time then.
+  boot_time searched{};
+  wall_time searched_modified{};
+};
+
 struct followed_file {
   std::string id;  // The key of the saved state, of the form "file:...".
   state_ptr state;
@@ -38,6 +47,7 @@ struct followed_file {
   bool active = false;  // True if a rule matches the file.
 
   std::uint64_t bytes = 0;
+  std::optional<reserved_space> reserved;  // Set if the last read reached such space.
   wall_time modified{};
   boot_time grown{};     // When the file was last seen to change.
   boot_time found{};     // When the agent began to follow the file.
@@ -95,8 +105,9 @@ struct followed_file {
   unsigned failures = 0;  // The number of consecutive failures.
 
   const state_ptr& latest() const { return under_way ? under_way : state; }
+  std::uint64_t text_bytes() const { return reserved ? std::min(bytes, reserved->begin) : bytes; }
   std::uint64_t left() const {
-    return !state->complete && bytes > state->offset ? bytes - state->offset : 0;
+    return !state->complete && text_bytes() > state->offset ? text_bytes() - state->offset : 0;
   }
   // Returns the number of unread bytes to report. If the text was replaced, all of it counts as
   // unread. The result is then at least 1, because a copy of the old text may have unread lines.
@@ -115,6 +126,10 @@ struct followed_file {
   void will_not_be_read(std::string why);
   // Resets `bytes` to the size of the original text, after different content was found in the file.
   void forget_other_text();
+  // Updates the size of the file and of its text after a successful read.
+  void note_size(const file_reading& reading, boot_time now);
+  // Returns true if the next read should search all of the reserved space for text.
+  bool must_search_reserved(boot_time now) const;
   // Records that the file was read at `now`, when its size was `bytes`.
   void note_reading(boot_time now);
 };

@@ -6,6 +6,7 @@
 #include "grep/rotated_name.h"
 #include "input/file/file_likeness.h"
 #include "input/file/file_scan.h"
+#include "input/file/file_zeros.h"
 
 namespace oklog::input {
 namespace {
@@ -270,8 +271,8 @@ surveyed file_scan::copy_of(const found_file& f, file_text& text, const known_fi
   out.is = verdict::waits;
   if (!unchanged_for(f, settles) || k.state->offset < end) return out;
   std::string buffer;
-  const auto more = text.load(end, 1, buffer);
-  const bool has_more = !more || !more->empty();
+  const auto more = text.load(end, nul_run.size(), buffer);
+  const bool has_more = !more || (!more->empty() && *more != nul_run);
   // If a compressed file was skipped, only its start is known.
   if (has_more && !(k.state->complete && text.packed())) return out;
   auto state = state_of_copy(text, *k.state, end, order_.now);
