@@ -143,6 +143,7 @@ class posix_watch final : public dir_watch {
       const std::string name(padded.substr(0, padded.find('\0')));
       for (const std::string& directory : at->second) {
         dir_changes::entry entry{directory, name};
+        if ((event.mask & (IN_CREATE | IN_MOVED_TO)) != 0) out.created.push_back(entry);
         // Skip repeated entries, because a busy file generates thousands of events.
         if (out.entries.empty() || out.entries.back() != entry) {
           out.entries.push_back(std::move(entry));

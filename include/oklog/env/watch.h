@@ -17,6 +17,7 @@ struct dir_changes {
     friend auto operator<=>(const entry&, const entry&) = default;
   };
   std::vector<entry> entries;  // Sorted, without duplicates.
+  std::vector<entry> created;  // Has one element for each time that a file got one of these names.
   bool missed = false;         // If true, events were lost, so any file may have changed.
 };
 

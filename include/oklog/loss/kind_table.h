@@ -219,10 +219,14 @@ inline constexpr auto kind_table = std::to_array<kind>({
      "Fix the cause, and the agent will continue where it stopped", 30s,
      "an agent cannot read an input"},
     {"file_deleted", lost, origin::agent,
-     "{subject} or one of its rotated files was deleted or truncated before the agent had read its "
-     "last {bytes} bytes",
+     "{subject} or one of its rotated files was deleted or truncated before the agent had read it "
+     "to the end, so at least {bytes} bytes are missing",
      "Keep rotated files for longer, and check whether a rate limit or a full spool delays the "
      "agent"},
+    {"file_missed", lost, origin::agent,
+     "{subject} was rotated so quickly that the agent could not open at least {files} of its "
+     "files, so all lines in those files are missing",
+     "Rotate the file less often, or keep more rotated files"},
     {"file_replaced", lost, origin::agent,
      "{subject} was replaced, truncated or deleted while the agent was stopped or paused, so the "
      "agent may have missed its last lines",

@@ -139,6 +139,10 @@ void file_input::impl::take_changes() {
     table_.all_changed();
     agenda_.add_everything();
   }
+  for (const auto& [directory, name] : changes.created) {
+    const std::string* source = table_.source_at(path_in(directory == "." ? "" : directory, name));
+    if (source != nullptr) losses_.count_created(*source, now);
+  }
   for (const auto& [directory, name] : changes.entries) {
     if (name.empty()) {
       agenda_.add(directory);
@@ -329,12 +333,44 @@ env::awaitable<void> file_input::impl::read_live() {
   for (;;) {
     const bool stopped = co_await env::is_cancelled();
     if (stopped) co_return;
+    co_await open_waiting_files();
     if (reading_waits_) {
       (void)co_await settled_.wait_for(follow_tick);
       continue;
     }
     const bool more = co_await read_news();
     if (!more) (void)co_await live_news_.wait_for(follow_tick);
+  }
+}
+
+// Opens the live files that wait for an older file, because an open file can still be read if the
+// next rotation deletes it.
+env::awaitable<void> file_input::impl::open_waiting_files() {
+  struct opening {
+    std::string id;
+    state_ptr state;
+    std::optional<allowed_places> within;
+    std::shared_ptr<open_file> opened;
+  };
+  std::vector<opening> all;
+  for (followed_file* f : table_.with_news()) {
+    if (all.size() == files_at_once || open_files_ + all.size() >= open_files_max) break;
+    if (!f->never_opened || f->opened_early || f->rotated() || !waits_for_older(*f)) continue;
+    f->opened_early = true;
+    all.push_back({f->id, f->state, rules_[f->rule].is.within, nullptr});
+  }
+  if (all.empty()) co_return;
+  const auto open = [&] {
+    for (opening& one : all) one.opened = open_known(env_.fs, one.within, *one.state);
+  };
+  co_await env::offload(env_.loop, open);
+  for (opening& one : all) {
+    followed_file* f = table_.find(one.id);
+    if (f == nullptr || !one.opened || f->busy || !f->never_opened) continue;
+    if (f->gone || f->state->inode != one.state->inode) continue;
+    f->opened = std::move(one.opened);
+    f->never_opened = false;
+    table_.wake(*f);
   }
 }
 
@@ -633,11 +669,18 @@ void file_input::impl::take_outcome(followed_file& f, const file_reading& readin
   }
   const boot_time now = env_.clock.boot();
   f.note_size(reading, now);
+  // A file that was deleted while it waited has been idle since then. If each such file waited for
+  // its last record again, the agent would fall further behind with every rotation.
+  if (f.gone && f.opened_early) {
+    const duration idle = std::min<duration>(now - *f.gone, env_.clock.now() - f.modified);
+    f.grown = std::min(f.grown, now - idle);
+  }
   move_on(f, reading.after);
   f.other.reset();
   f.trouble = reading.why;
   f.failures = 0;
   f.unwatched = false;
+  f.never_opened = false;
   f.waits_for_limit = false;
   f.opened = reading.opened;
   const bool moved = f.state->offset != before || !reading.parts.empty();
@@ -670,6 +713,7 @@ void file_input::impl::take_other_text(followed_file& f) {
   const bool remote = agenda_.silent().contains(directory_of(place));
   if (remote && now - *f.other < remote_doubt) return;
   close_streams(f);
+  losses_.count_found(f.state->source, now);
   table_.split(f, new_id(), now);
   look_again_at(f);
 }
@@ -831,6 +875,7 @@ env::awaitable<void> file_input::impl::survey(file_scope scope) {
   if (is_short && reading_live_) (void)co_await read_one_.wait_for(reading_takes);
   const file_scope asked = scope;
   const survey_order order = order_survey(std::move(scope));
+  losses_.begin_scan(order.scope);
   const std::uint64_t version = rules_version_;
   const boot_time begun = env_.clock.boot();
   const boot_time told = order.scope.is_everything() ? begun : told_;
@@ -848,6 +893,8 @@ env::awaitable<void> file_input::impl::survey(file_scope scope) {
     agenda_.note_look(order.scope, begun, env_.clock.boot(), files);
     co_await take_findings(order, std::move(found));
     if (found_all_) {
+      const auto missed = losses_.end_scan(order.scope, doubts_.held, env_.clock.boot());
+      for (const auto& [source, count] : missed) report_missed(source, count);
       no_other_ = std::max(no_other_, all_seen(told));
       co_await note_looks(wall_ms_of(no_other_));
     }
@@ -981,6 +1028,7 @@ std::vector<surveyed> file_input::impl::take_known(const survey_order& order,
     } else if (known) {
       followed_file& f = *table_.find(s.id);
       const std::size_t rule = f.rule;
+      if (s.is == verdict::successor && s.file.path == s.source) losses_.forget_created(s.source);
       table_.take(s, now, !surveyed_);
       if (f.rule != rule) close_streams(f);  // The topic or labels may have changed.
     } else {
@@ -1113,6 +1161,8 @@ followed_file& file_input::impl::add_fresh(const surveyed& s, std::optional<file
   const bool written_now = s.file.facts.modified + just_written > env_.clock.now();
   f.bytes_when_found = surveyed_ && written_now ? 0 : s.file.facts.bytes;
   f.backlog = true;
+  f.never_opened = true;
+  if (surveyed_ && !is_copy) losses_.count_found(f.state->source, now);
   if (f.rotated()) f.opening = s.opening;
   f.all_read = now;
   f.read_to = read_until_.value_or(boot_time());

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "input/file/file_agenda.h"
+#include "input/file/file_losses.h"
 #include "input/file/file_order.h"
 #include "input/file/file_origins.h"
 #include "input/file/file_table.h"
@@ -98,6 +99,8 @@ class file_input::impl {
   void look_at_clocks();
   boot_time look_at(followed_file& f, boot_time now);
   void report_gone(followed_file& f);
+  void report_missed(const std::string& source, std::uint64_t count);
+  std::size_t first_rule_of(const std::string& source) const;
   env::awaitable<void> add_loss_notices();
   std::optional<boot_time> read_to(const followed_file& f, boot_time now) const;
 
@@ -108,6 +111,7 @@ class file_input::impl {
   log_order order_of_log(const followed_file& f) const;
   bool waits_for_older(const followed_file& f) const { return order_of_log(f).must_wait(f); }
   env::awaitable<bool> read_news();
+  env::awaitable<void> open_waiting_files();
   env::awaitable<void> read(files which);
   read_order order_for(const followed_file& f, boot_time now) const;
   env::awaitable<bool> take(followed_file& f, file_reading& reading);
@@ -146,6 +150,7 @@ class file_input::impl {
   std::vector<outside_path> outside_;
   skipped_paths skipped_;
   file_doubts doubts_;
+  file_losses losses_;
   std::set<pattern_number> used_;              // The patterns that matched a file.
   std::map<std::string, pattern_look> looks_;  // Has an entry for every pattern ever used.
 

@@ -369,14 +369,10 @@ class reader {
 
   // Returns the start of the next file. If that is unreadable, returns "", so no record spans both.
   std::string beginning_of(const file_state& next) {
-    auto file = open_place(fs_, order_.within, next.place);
-    if (!file) return {};
-    const auto facts = (*file)->facts();
-    if (!facts || facts->inode != next.inode) return {};
-    const auto text = open_text(std::shared_ptr<env::file>(std::move(*file)));
-    if (!text) return {};
+    const auto opened = open_known(fs_, order_.within, next);
+    if (!opened) return {};
     std::string buffer;
-    const auto first = (*text)->load(0, line_bytes_max, buffer);
+    const auto first = opened->text->load(0, line_bytes_max, buffer);
     // The file may have been truncated since it was found.
     if (!first || (next.head.bytes > 0 && !next.head.fits(first->substr(0, next.head.bytes)))) {
       return {};
@@ -628,6 +624,21 @@ bool has_timestamps_of(file_text& text, const file_state& known) {
 }
 
 }  // namespace
+
+std::shared_ptr<open_file> open_known(env::filesystem& fs,
+                                      const std::optional<allowed_places>& within,
+                                      const file_state& known) {
+  auto file = open_place(fs, within, known.place);
+  if (!file) return nullptr;
+  auto opened = std::make_shared<open_file>();
+  opened->file = std::move(*file);
+  const auto facts = opened->file->facts();
+  if (!facts || facts->inode != known.inode) return nullptr;
+  auto text = open_text(opened->file);
+  if (!text) return nullptr;
+  opened->text = std::move(*text);
+  return opened;
+}
 
 file_reading read_more(env::filesystem& fs, const read_order& order, std::string buffer) {
   return reader(fs, order, std::move(buffer)).run();

@@ -91,6 +91,12 @@ struct file_reading {
   std::deque<std::string> made;
 };
 
+// Opens a known file without reading it. Returns null if that fails, or if another file has taken
+// its place. May block.
+std::shared_ptr<open_file> open_known(env::filesystem& fs,
+                                      const std::optional<allowed_places>& within,
+                                      const file_state& known);
+
 // May block, and reuses `buffer`. `order.zones` may be null only if `order.zone` is empty.
 file_reading read_more(env::filesystem& fs, const read_order& order, std::string buffer);
 

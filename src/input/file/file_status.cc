@@ -27,19 +27,36 @@ void file_input::impl::report_gone(followed_file& f) {
   f.told_gone = true;
   gone_.push_back(f.id);
   const std::string& source = f.state->source;
-  const auto matches = [&source](const active_rule& r) { return rule_matches(r.is, source); };
-  const auto first = std::ranges::find_if(rules_, matches);
-  const std::size_t rule = f.active ? f.rule : static_cast<std::size_t>(first - rules_.begin());
+  const std::size_t rule = f.active ? f.rule : first_rule_of(source);
   if (f.passed_over || rule == rules_.size()) return;
   loss::event lost{.subject = source};
   const std::uint64_t last_read = f.state->dates.last;
   if (last_read != 0) lost.from = from_unix_ms(static_cast<std::int64_t>(last_read));
   if (f.left() > 0) {
-    lost.values["bytes"] = std::to_string(f.left());
+    std::uint64_t& bytes = losses_.total_of(source, env_.clock.boot()).bytes;
+    bytes += f.left();
+    lost.values["bytes"] = std::to_string(bytes);
     report("file_deleted", rule, std::move(lost));
   } else if (table_.may_have_grown_unseen(f, wall_ms_of(f.read_to))) {
     report("file_replaced", rule, std::move(lost));
+  } else if (f.never_opened && !f.state->was_read() && !f.rotated() &&
+             table_.is_there(f.state->place)) {
+    report_missed(source, 1);  // The file was empty when it was found, and has been replaced.
   }
+}
+
+void file_input::impl::report_missed(const std::string& source, std::uint64_t count) {
+  const std::size_t rule = first_rule_of(source);
+  if (rule == rules_.size()) return;
+  std::uint64_t& sum = losses_.total_of(source, env_.clock.boot()).files;
+  sum += count;
+  report("file_missed", rule, {.subject = source, .values = {{"files", std::to_string(sum)}}});
+}
+
+// Returns the number of rules if none matches.
+std::size_t file_input::impl::first_rule_of(const std::string& source) const {
+  const auto matches = [&source](const active_rule& r) { return rule_matches(r.is, source); };
+  return static_cast<std::size_t>(std::ranges::find_if(rules_, matches) - rules_.begin());
 }
 
 // Adds a notice line for each deleted file that is no longer expected to reappear, so that a search

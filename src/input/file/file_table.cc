@@ -102,6 +102,7 @@ std::vector<followed_file*> oldest_first(const file_set& log) {
   std::stable_partition(live.begin(), live.end(), was_read);
   if (out.size() > 1) sort_rotated_files(out, live.empty() ? nullptr : live.back());
   if (out.size() > 2) sort_unread_by_number(out);
+  std::ranges::stable_sort(former, {}, &followed_file::found);
   out.insert(out.end(), former.begin(), former.end());
   std::stable_partition(out.begin(), out.end(), was_read);
   out.insert(out.end(), live.begin(), live.end());
@@ -511,6 +512,14 @@ void file_table::missing(const std::string& id, boot_time now) {
   wake(*f);
 }
 
+const std::string* file_table::source_at(const std::string& path) const {
+  if (const auto log = logs_.find(path); log != logs_.end()) return &log->first;
+  const auto id = ids_.find(path);  // The source may be a link to this path.
+  const followed_file* f = id == ids_.end() ? nullptr : find(id->second);
+  return f != nullptr && !f->rotated() && !has_rotated_name(*f->state) ? &f->state->source
+                                                                       : nullptr;
+}
+
 bool file_table::changed(const std::string& path) {
   const auto at = ids_.find(path);
   if (at == ids_.end()) return false;
@@ -551,6 +560,7 @@ void file_table::add_truncated(const followed_file& f, const std::string& new_id
   next.all_read = now;
   next.read_to = f.read_to;
   next.news = true;
+  next.never_opened = true;
   ids_[next.state->place] = next.id;
   reorder(next);
   wake(next);

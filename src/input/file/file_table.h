@@ -65,6 +65,8 @@ struct followed_file {
   bool passed_over = false;    // True if the file is skipped because it is not text.
   // True if the file was its log's newest when the agent stopped, and has not been read since.
   bool unwatched = false;
+  bool never_opened = false;  // True if the file was new in this run and has not been opened yet.
+  bool opened_early = false;  // True once the agent has tried to open the file while it waits.
   bool told_gone = false;
   bool told_lost = false;          // True if the agent has stopped looking for the file.
   std::optional<boot_time> gone;   // When the file disappeared.
@@ -198,6 +200,8 @@ class file_table {
   void missing(const std::string& id, boot_time now);
 
   bool is_there(const std::string& path) const { return ids_.contains(path); }
+  // Returns the source of the log whose live file has this path, or null if there is no such log.
+  const std::string* source_at(const std::string& path) const;
   // Records a change to this path. Returns false if a scan is needed to identify the file.
   bool changed(const std::string& path);
   void changed(followed_file& f);
