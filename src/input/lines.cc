@@ -21,6 +21,7 @@ struct line_input::dater {
   dater(env::clock& of, const own_dates& how)
       : clock(of), times(how.written != 0 ? how.written : now(), how.zone) {
     times.accept_times_of_day();
+    times.set_slashes(how.slashes);
   }
 
   std::uint64_t now() const {

@@ -20,6 +20,7 @@
 #include "oklog/input/config.h"
 #include "oklog/input/etcd.h"
 #include "oklog/input/file_pattern.h"
+#include "oklog/input/first_date.h"
 #include "oklog/input/journal.h"
 #include "oklog/input/topics.h"
 #include "oklog/query/terminal.h"
@@ -238,6 +239,10 @@ class file_option final : public input_option {
     const auto zones = machine_zones(env);
     TRY_LET(const env::zone_ptr zone, zones->named(zone_.empty() ? "local" : zone_));
     config.dates = input::own_dates{zone, written};
+    for (const std::string& file : files.empty() ? std::vector<std::string>{"-"} : files) {
+      config.dates->slashes = input::date_order_in(env.fs, file == "-" ? "/dev/stdin" : file, zone);
+      if (config.dates->slashes != date_text::order::unsaid) break;
+    }
     return {};
   }
 

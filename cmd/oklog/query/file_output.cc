@@ -5,6 +5,7 @@
 #include "cmd/oklog/machine_zones.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/query/request.h"
+#include "oklog/input/first_date.h"
 #include "oklog/query/json_line.h"
 #include "oklog/query/terminal.h"
 
@@ -34,7 +35,8 @@ grep::hit_lines_options lines_of(const query_options& o, std::uint64_t skip) {
 
 file_output::file_output(env::environment e, const query_options& o, std::vector<named_file> files,
                          bool names, std::uint64_t skip)
-    : options_(o),
+    : env_(e),
+      options_(o),
       look_(make_painter(o.pattern)),
       files_(std::move(files)),
       names_(names),
@@ -42,7 +44,8 @@ file_output::file_output(env::environment e, const query_options& o, std::vector
       lines_(lines_of(o, skip), [this](const grep::shown_line& line) { show(line); }) {
   if (!o.table.rows) return;
   const auto now = static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(e.clock.now()), 1));
-  auto times = std::make_unique<intake::event_time>(now, machine_zones(e)->local());
+  zone_ = machine_zones(e)->local();
+  auto times = std::make_unique<intake::event_time>(now, zone_);
   table_.emplace(o, std::move(times));
 }
 
@@ -77,6 +80,10 @@ bool file_output::begin_file(std::size_t file) {
   file_ = file;
   in_file_ = 0;
   lines_.begin_file();
+  if (table_ && files_[file].is == named_file::kind::plain) {
+    const date_text::order order = input::date_order_in(env_.fs, files_[file].path, zone_);
+    if (order != date_text::order::unsaid) table_->set_slashes(order);
+  }
   return true;
 }
 

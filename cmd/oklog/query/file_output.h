@@ -8,6 +8,7 @@
 #include "cmd/oklog/query/file_grep.h"
 #include "cmd/oklog/query/options.h"
 #include "cmd/oklog/query/table.h"
+#include "oklog/env/time_zones.h"
 #include "oklog/grep/hit_lines.h"
 
 namespace oklog::cmd {
@@ -38,6 +39,8 @@ class file_output final : public grep_sink {
   void show(const grep::shown_line& line);
   bool flush(std::size_t least);
 
+  env::environment env_;
+  env::zone_ptr zone_;  // This is set only if there is a table.
   const query_options& options_;
   painter look_;
   std::vector<named_file> files_;

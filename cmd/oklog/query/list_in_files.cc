@@ -5,6 +5,7 @@
 #include "cmd/oklog/query/explain.h"
 #include "cmd/oklog/query/list_report.h"
 #include "cmd/oklog/verbs.h"
+#include "oklog/input/first_date.h"
 #include "oklog/intake/event_time.h"
 #include "oklog/query/terminal.h"
 
@@ -20,7 +21,11 @@ class file_sightings final : public grep_sink {
   bool begin_file(std::size_t file) override {
     const auto now =
         static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(env_.clock.now()), 1));
-    times_ = std::make_unique<intake::event_time>(now, machine_zones(env_)->local());
+    const env::zone_ptr zone = machine_zones(env_)->local();
+    times_ = std::make_unique<intake::event_time>(now, zone);
+    if (files_[file].is == named_file::kind::plain) {
+      times_->set_slashes(input::date_order_in(env_.fs, files_[file].path, zone));
+    }
     place_ = std::make_shared<const label_set>(std::vector<label>{{"host", files_[file].name}});
     return true;
   }

@@ -35,6 +35,8 @@ class record_table {
   // Adds a row for a line from a text file, using the timestamp in its text. `labels` may be null.
   void add_line(std::string_view text, const std::string& file, const labels_ptr& labels,
                 std::string& out);
+  // Sets the order of day and month for the lines of the next text file.
+  void set_slashes(date_text::order order) { times_->set_slashes(order); }
   // Writes the buffered rows. Rows are buffered in batches so that the columns can be aligned.
   void flush(std::string& out);
 

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "oklog/base/date_text.h"
 #include "oklog/env/env.h"
 #include "oklog/env/task_group.h"
 #include "oklog/env/time_zones.h"
@@ -20,6 +21,7 @@ namespace oklog::input {
 struct own_dates {
   env::zone_ptr zone;         // The time zone of timestamps that do not specify one.
   std::uint64_t written = 0;  // The time of lines without a timestamp in Unix ms, or 0 for now.
+  date_text::order slashes = date_text::order::unsaid;  // Applies to dates such as 03/04/2026.
 };
 
 class line_input final : public input {

@@ -27,6 +27,7 @@ struct file_dates {
   zone_kind zone = zone_kind::unknown;
   int minutes = 0;  // The offset of a fixed zone, in minutes east of UTC.
   date_text::order slashes = date_text::order::unsaid;
+  std::uint64_t order_searched = 0;  // No date before this offset shows `slashes`. Not saved.
 
   // Infers the time zone from a line that was just written. `shown` is the line's timestamp in
   // seconds, interpreted as UTC. Returns true if the zone changed.

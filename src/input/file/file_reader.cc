@@ -4,6 +4,7 @@
 
 #include "input/file/docker_names.h"
 #include "input/file/file_containers.h"
+#include "input/file/file_date_order.h"
 #include "input/file/file_midnights.h"
 #include "input/file/file_search.h"
 #include "input/file/file_zeros.h"
@@ -458,6 +459,11 @@ class reader {
     }
     TRY(find_day(news, here));
     cut_text lines = cut_by(news, rules, here);
+    if (out_.unclear_dates) {
+      TRY(find_slashes(here));
+      out_.unclear_dates = state_.dates.slashes == date_text::order::unsaid;
+      if (!out_.unclear_dates) lines = cut_by(news, rules, here);
+    }
     const bool another_zone = order_.live && order_.zone.empty() && learn_zone(lines, here);
     if (another_zone && order_.dated) lines = cut_by(news, rules, here);
     if (file_dates::known_day& day = state_.dates.day; day.end != 0) {
@@ -465,6 +471,22 @@ class reader {
       day.previous = previous_time_of_day_;
     }
     return lines;
+  }
+
+  // Determines the order of day and month. The order is saved with the position, so it still
+  // applies when the modification time no longer shows it.
+  result<> find_slashes(const env::zone_ptr& here) {
+    file_dates& dates = state_.dates;
+    // Opening a compressed file again would be slow, and its text does not grow.
+    if (out_.opened->text->packed() && dates.order_searched > 0) return {};
+    TRY_LET(const auto text, open_text(out_.opened->file));
+    const std::uint64_t written = std::min(ms_of(out_.facts.modified), order_.now);
+    TRY_LET(const date_order_search found,
+            find_date_order(*text, state_.format, std::max(state_.offset, dates.order_searched),
+                            written, order_.zone.empty() ? dates.zone_of(here) : here));
+    dates.order_searched = found.end;
+    if (found.order != date_text::order::unsaid) dates.slashes = found.order;
+    return {};
   }
 
   // Determines the day of the next line if the lines have only a time of day.
@@ -698,6 +720,28 @@ std::uint64_t first_date_in(env::filesystem& fs, const std::string& path) {
   const auto facts = (*file)->facts();
   const auto text = open_text(std::move(*file));
   return facts && text ? opening_of(**text, facts->modified).ms : 0;
+}
+
+date_text::order date_order_in(env::filesystem& fs, const std::string& path,
+                               const env::zone_ptr& zone) {
+  const auto find = [&]() -> result<date_order_search> {
+    TRY_LET(const env::file_facts facts, fs.facts_of(path));
+    if (facts.bytes == 0) return date_order_search();  // A pipe can be read only once.
+    TRY_LET(auto file, fs.open_given(path));
+    TRY_LET(const auto text, open_text(std::move(file)));
+    std::string buffer;
+    TRY_LET(const std::string_view first, text->load(0, 64 * known_bytes, buffer));
+    const file_format format = detect_format(first);
+    event_time dates(ms_of(facts.modified), zone);
+    const std::string top = is_wide(format) ? decode_utf16(first, format) : std::string(first);
+    for (std::string_view rest = top; !rest.empty() && !dates.unclear();) {
+      dates.own_date(take_until(rest, '\n'));
+    }
+    if (!dates.unclear()) return date_order_search();
+    return find_date_order(*text, format, 0, ms_of(facts.modified), zone);
+  };
+  const auto found = find();
+  return found ? found->order : date_text::order::unsaid;
 }
 
 result<file_state> state_at_end(env::filesystem& fs, const std::optional<allowed_places>& within,
