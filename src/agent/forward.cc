@@ -102,6 +102,7 @@ class forwarder::impl {
   env::awaitable<int> go_on_with_sessions();
   env::awaitable<void> look_for_sessions();
   bool spools_at_once() const;
+  void add_pipe_input();
   env::awaitable<void> read_first();
   void take_first(std::string buffer, const result<std::size_t>& n);
   env::awaitable<result<>> serve_api();
@@ -201,6 +202,12 @@ void forwarder::impl::take_first(std::string buffer, const result<std::size_t>& 
   if (!n && n.error().code != errc::busy) first_ = n.error();
 }
 
+void forwarder::impl::add_pipe_input() {
+  auto lines = std::make_unique<input::line_input>(env_, std::move(pipe_), "", config_.dates);
+  if (config_.csv) lines->set_csv(*config_.csv, !config_.fail_fast);
+  inputs_.push_back(std::move(lines));
+}
+
 env::awaitable<int> forwarder::impl::run_pipe() {
   reading_.spawn(read_first());
   co_await reading_.join();
@@ -226,7 +233,7 @@ env::awaitable<int> forwarder::impl::run_pipe() {
       co_return 1;
     }
   }
-  inputs_.push_back(std::make_unique<input::line_input>(env_, std::move(pipe_), "", config_.dates));
+  add_pipe_input();
   co_return co_await agent_->run(std::move(inputs_));
 }
 
@@ -259,7 +266,7 @@ env::awaitable<int> forwarder::impl::go_on_with_sessions() {
   const auto started = co_await agent_->start();
   if (!started) co_return 1;
   if (stopping_) agent_->stop();
-  inputs_.push_back(std::make_unique<input::line_input>(env_, std::move(pipe_), "", config_.dates));
+  add_pipe_input();
   co_return co_await agent_->run(std::move(inputs_));
 }
 

@@ -1,6 +1,7 @@
 #include "oklog/input/lines.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "input/event_time.h"
 #include "input/file/file_dates.h"
@@ -45,6 +46,11 @@ line_input::line_input(const env::environment& env, std::unique_ptr<env::stream>
       reading_(env.loop) {}
 line_input::~line_input() = default;
 
+void line_input::set_csv(const csv_layout& layout, bool may_pause) {
+  csv_ = layout;
+  read_end_ = may_pause ? text_end::paused : text_end::open;
+}
+
 bool line_input::finish() {
   finishing_ = true;
   reading_.stop();
@@ -62,6 +68,7 @@ env::awaitable<result<>> line_input::run(sink& to) {
   if (!ended_) co_await read_the_rest(&to);
   line_piece last;
   if (splitter_->finish(last)) co_await pass_on(last, &to);
+  co_await pass_rows(text_end::closed, &to);
   co_await hand_over_held(&to);
   if (dater_ && dater_->times.unclear()) report(to, "input_dates_ambiguous");
   to.close(stream_);
@@ -97,21 +104,60 @@ env::awaitable<void> line_input::read_the_rest(sink* to) {
 env::awaitable<void> line_input::take(std::string_view bytes, sink* to) {
   line_piece next;
   while (splitter_->next(bytes, next)) co_await pass_on(next, to);
+  const text_end end = splitter_->held_bytes() == 0 ? read_end_ : text_end::open;
+  if (csv_) co_await pass_rows(end, to);
+}
+
+// Passes on the lines in `open_rows_`, except for a last row that may still be completed.
+env::awaitable<void> line_input::pass_rows(text_end end, sink* to) {
+  if (open_rows_.empty()) co_return;
+  const std::string_view lines = open_rows_;
+  const csv_rows rows = find_csv_rows(lines, *csv_, end);
+  if (rows.has_unclosed && !std::exchange(reported_quote_, true)) {
+    report(*to, "input_quote_unclosed");
+  }
+  if (dater_) dater_->times.look_ahead(lines);
+  std::size_t at = 0;
+  for (const csv_rows::span& row : rows.joined) {
+    co_await pass_lines(lines.substr(at, row.begin - at), to);
+    co_await pass_record(lines.substr(row.begin, row.end - row.begin - 1), false, to);
+    at = row.end;
+  }
+  co_await pass_lines(lines.substr(at, rows.settled - at), to);
+  open_rows_.erase(0, rows.settled);
 }
 
 env::awaitable<void> line_input::pass_on(line_piece next, sink* to) {
-  if (next.kind == line_piece::kind::lines) {
-    co_await pass_lines(next.text, to);
+  const bool is_lines = next.kind == line_piece::kind::lines;
+  const bool continuation = next.kind == line_piece::kind::continuation;
+  if (open_rows_.size() + next.text.size() > sink::add_bytes_max) {
+    co_await pass_rows(text_end::open, to);
+  }
+  // The sink limits the size of a batch, so long lines cannot share one with held lines.
+  const bool fits = open_rows_.size() + next.text.size() <= sink::add_bytes_max &&
+                    (is_lines || next.text.size() < to->line_bytes_max());
+  if (csv_ && fits && !continuation) {
+    open_rows_ += next.text;
+    if (!is_lines) open_rows_ += '\n';
     co_return;
   }
+  co_await pass_rows(text_end::closed, to);
+  if (is_lines) {
+    co_await pass_lines(next.text, to);
+  } else {
+    co_await pass_record(next.text, continuation, to);
+  }
+}
+
+env::awaitable<void> line_input::pass_record(std::string_view text, bool continuation, sink* to) {
   piece p;
-  p.continuation = next.kind == line_piece::kind::continuation;
+  p.continuation = continuation;
   if (p.continuation) report(*to, "input_line_split");
-  p.text = next.text;
-  p.ms = date(next.text, p.continuation);
+  p.text = text;
+  p.ms = date(text, p.continuation);
   if (!prefix_.empty() && !p.continuation) {
     prefixed_ = prefix_;
-    prefixed_ += next.text;
+    prefixed_ += text;
     p.text = prefixed_;
   }
   co_await hand_over(p, to);

@@ -332,6 +332,16 @@ void add_columns_label(env::filesystem& fs, std::vector<std::string> files,
   }
 }
 
+// Returns nullopt unless the lines have a `columns` label or all files are named like CSV files.
+std::optional<csv_layout> find_sent_layout(const std::vector<std::string>& files,
+                                           const std::vector<label>& labels) {
+  const auto header = std::ranges::find(labels, columns_label, &label::name);
+  if (header != labels.end()) return csv_layout_of("", header->value);
+  const auto is_csv = [](const std::string& file) { return csv_layout_of(file, "").has_value(); };
+  if (files.empty() || !std::ranges::all_of(files, is_csv)) return std::nullopt;
+  return csv_layout();
+}
+
 // Standard input, or files that are sent once.
 int run_pipe(node::forward_config config, const std::vector<std::string>& files,
              const std::vector<std::unique_ptr<input_option>>& options, bool named, const flags& f,
@@ -359,6 +369,7 @@ int run_pipe(node::forward_config config, const std::vector<std::string>& files,
     config.labels.push_back({std::string(source_label), path.lexically_normal().string()});
   }
   add_columns_label(world.env().fs, files, config.labels);
+  config.csv = find_sent_layout(files, config.labels);
   const auto no_other = [](std::string_view) { return false; };
   const auto usable = oklog::input::check_topic_labels(config.topic, config.labels, no_other);
   if (!usable) return f.wrong("topic", usable.error().what);

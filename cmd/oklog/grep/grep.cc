@@ -162,6 +162,7 @@ env::awaitable<int> grep_texts_alone(env::environment e, const grep_options& o, 
                                      bool names, bool failed) {
   grep_output out(o, task.files, names);
   task.wants = out.wants();
+  task.joins_csv_rows = false;  // GNU grep knows only lines.
   if (o.null_data) {
     co_await grep_null_data(e, task, out);
   } else {

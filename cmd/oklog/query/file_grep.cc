@@ -2,14 +2,17 @@
 
 #include <algorithm>
 #include <deque>
+#include <utility>
 
 #include "cmd/oklog/query/pipe_input.h"
+#include "cmd/oklog/query/request.h"
 #include "cmd/oklog/query/sorted_segment.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
 #include "oklog/grep/text_source.h"
 #include "oklog/query/csv_columns.h"
 #include "oklog/query/search_filter.h"
+#include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
 namespace {
@@ -67,6 +70,25 @@ struct run_state {
   env::event turn_moved;
 };
 
+// Works like matcher::find_in_lines(), but treats each of the piece's CSV rows as one line.
+void find_in_rows(const matcher& match, searched_piece& p) {
+  std::size_t at = 0;
+  const auto find_before = [&](std::size_t end) {
+    std::size_t hit = p.hits.size();
+    if (at < end) match.find_in_lines(p.text.substr(at, end - at), p.hits);
+    for (; at > 0 && hit < p.hits.size(); ++hit)
+      p.hits[hit].begin += static_cast<std::uint32_t>(at);
+  };
+  for (const auto [begin, end] : p.rows) {
+    find_before(begin);
+    const line_hit row{static_cast<std::uint32_t>(begin),
+                       static_cast<std::uint32_t>(end - begin - 1)};
+    if (match.matches(p.text.substr(row.begin, row.size))) p.hits.push_back(row);
+    at = end;
+  }
+  find_before(p.text.size());
+}
+
 // On the pool.
 void search(const run_state& run, std::size_t file, searched_piece& p) {
   p.hits.clear();
@@ -80,13 +102,13 @@ void search(const run_state& run, std::size_t file, searched_piece& p) {
   }
   p.text = *text;
   const where_clause& where = run.task.where;
-  if (run.task.wants == piece_wants::count && where.empty()) {
+  if (run.task.wants == piece_wants::count && where.empty() && p.rows.empty()) {
     p.matches = run.task.match->count_in_lines(p.text);
     return;
   }
   // Rows do not hold the names of their fields.
   const bool by_words = run.words && p.labels->find(columns_label) == nullptr;
-  (by_words ? *run.words : *run.task.match).find_in_lines(p.text, p.hits);
+  find_in_rows(by_words ? *run.words : *run.task.match, p);
   if (!where.empty()) {
     const where_clause::choice of_file = where.decide(p.labels.get());
     std::erase_if(p.hits, [&](const line_hit& hit) {
@@ -111,6 +133,7 @@ class file_search {
       const named_file& f = run_.task.files[file_];
       awaits_header_ = f.is == named_file::kind::pipe;
       set_columns(awaits_header_ ? "" : columns_of_file(run_.env.fs, f.path));
+      if (run_.task.joins_csv_rows && !awaits_header_) csv_ = csv_layout_of(f.path, columns_);
       auto opened = open_pieces(run_.env, run_.task.files[file_], run_.end);
       if (opened) {
         pieces_.emplace(std::move(*opened));
@@ -154,7 +177,7 @@ class file_search {
       auto piece = pieces_->next();
       if (!piece) trouble_ = piece.error().what;
       ended_ = !piece || !*piece;
-      if (ended_) return;
+      if (ended_) return add_rows({}, text_end::closed);
       // A piece is cut at a line's end: one that is much shorter is all that an idle pipe had.
       const std::size_t size = (*piece)->text.size();
       const bool idle = (*piece)->file == nullptr && size < grep::piece_bytes / 2;
@@ -175,10 +198,11 @@ class file_search {
       set_columns(csv_columns({}, piece.text));
       awaits_header_ = columns_.empty() && may_precede_header(piece.text);
     }
-    if (!is_fields_line(columns_)) return add(std::move(piece));
+    if (!csv_ && !is_fields_line(columns_)) return add(std::move(piece));
     std::string buffer;
     const auto text = piece.load(buffer);
     if (!text) return add(std::move(piece));  // the search reports it
+    if (csv_) return add_rows(*text, text_end::open);
     for (std::string_view rest = *text; !rest.empty();) {
       if (is_fields_line(rest)) set_columns(csv_columns({}, rest));
       grep::text_piece part;
@@ -188,9 +212,23 @@ class file_search {
     }
   }
 
-  void add(grep::text_piece piece) {
+  // Keeps back a last row that may continue in the next piece.
+  void add_rows(std::string_view lines, text_end end) {
+    open_rows_ += lines;
+    if (open_rows_.empty()) return;
+    csv_rows rows = find_csv_rows(open_rows_, *csv_, end);
+    has_unclosed_quote_ = has_unclosed_quote_ || rows.has_unclosed;
+    if (rows.settled == 0) return;
+    grep::text_piece piece;
+    piece.text = std::exchange(open_rows_, open_rows_.substr(rows.settled));
+    piece.text.resize(rows.settled);
+    add(std::move(piece), std::move(rows.joined));
+  }
+
+  void add(grep::text_piece piece, std::vector<csv_rows::span> rows = {}) {
     if (used_ == found_.size()) found_.emplace_back();
     found_[used_].labels = labels_;
+    found_[used_].rows = std::move(rows);
     found_[used_++].piece = std::move(piece);
   }
 
@@ -214,6 +252,11 @@ class file_search {
       if (trouble_.empty() && pieces_ && pieces_->lines_cut() > 0) {
         trouble_ = "lines longer than 16 MiB were split before they were searched";
       }
+      if (has_unclosed_quote_) {
+        run_.sink.warn(file_,
+                       "a CSV row has a quote that is not closed, so its lines were searched "
+                       "separately and its later columns could not be read");
+      }
       if (!trouble_.empty()) run_.sink.trouble(file_, trouble_);
     }
     if (!run_.stopped) run_.heed(run_.sink.end_file(file_));
@@ -226,6 +269,9 @@ class file_search {
   std::optional<grep::text_pieces> pieces_;
   std::string columns_;
   labels_ptr labels_;
+  std::optional<csv_layout> csv_;
+  std::string open_rows_;
+  bool has_unclosed_quote_ = false;
   bool awaits_header_ = false;        // a pipe cannot be read ahead
   std::deque<searched_piece> found_;  // used again, for their buffers
   std::size_t used_ = 0;              // of them
@@ -243,6 +289,10 @@ env::awaitable<void> search_files(run_state& run) {
 }
 
 }  // namespace
+
+void warn_about_file(const named_file& file, const std::string& warning) {
+  (void)complain("warning: " + printable(file.name) + ": " + warning);
+}
 
 std::string columns_of_file(env::filesystem& fs, const std::string& path) {
   const auto read_top = [&]() -> result<std::string> {

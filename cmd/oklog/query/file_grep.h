@@ -10,6 +10,7 @@
 #include "cmd/oklog/query/file_set.h"
 #include "oklog/env/env.h"
 #include "oklog/grep/text_pieces.h"
+#include "oklog/query/csv_rows.h"
 #include "oklog/query/matcher.h"
 #include "oklog/query/where.h"
 
@@ -24,6 +25,7 @@ struct searched_piece {
   std::string buffer;
   std::string_view text;
   labels_ptr labels;           // of the file
+  std::vector<csv_rows::span> rows;  // These CSV rows have several lines, and match as a whole.
   std::vector<line_hit> hits;  // where hits are wanted
   std::string lines;           // where lines are wanted: as they are printed
   std::uint64_t matches = 0;
@@ -42,6 +44,8 @@ class grep_sink {
   virtual bool end_file(std::size_t file) = 0;
   // The file, or the rest of it, could not be read; or lines were cut.
   virtual void trouble(std::size_t file, const std::string& why) = 0;
+  // The file was searched, but some of its lines may have been misread.
+  virtual void warn(std::size_t /*file*/, const std::string& /*warning*/) {}
 };
 
 struct grep_task {
@@ -49,7 +53,11 @@ struct grep_task {
   std::shared_ptr<const matcher> match;
   piece_wants wants = piece_wants::lines;
   where_clause where = {};  // REQUIRES: only the text is asked; a file has no labels
+  bool joins_csv_rows = true;
 };
+
+// Prints a warning from grep_sink::warn() on standard error.
+void warn_about_file(const named_file& file, const std::string& warning);
 
 // The label `columns` of a regular file; empty if it has no header, or cannot be read. Blocks.
 std::string columns_of_file(env::filesystem& fs, const std::string& path);

@@ -145,6 +145,11 @@ void file_output::trouble(std::size_t file, const std::string& why) {
   (void)complain(printable(files_[file].name) + ": " + printable(why));
 }
 
+void file_output::warn(std::size_t file, const std::string& warning) {
+  (void)flush(1);
+  warn_about_file(files_[file], warning);
+}
+
 bool file_output::flush(std::size_t least) {
   if (table_ && least == 1) table_->flush(out_);
   unread_ = unread_ || output_unread();

@@ -27,6 +27,7 @@ class file_output final : public grep_sink {
   bool begin_file(std::size_t file) override;
   bool end_file(std::size_t file) override;
   void trouble(std::size_t file, const std::string& why) override;
+  void warn(std::size_t file, const std::string& warning) override;
 
   // What the options want of each piece.
   piece_wants wants() const { return wants_; }

@@ -30,6 +30,9 @@ class file_counts final : public grep_sink {
   bool begin_file(std::size_t) override { return true; }
   bool end_file(std::size_t) override { return true; }
   void trouble(std::size_t file, const std::string& why) override;
+  void warn(std::size_t file, const std::string& warning) override {
+    warn_about_file(files_[file], warning);
+  }
 
   const time_histogram& counts() const { return counts_; }
   // Names what could not be read.

@@ -43,6 +43,9 @@ class file_sightings final : public grep_sink {
   void trouble(std::size_t file, const std::string& why) override {
     covered_.add_missing(gap_kind::unreadable, files_[file].name + ": " + why);
   }
+  void warn(std::size_t file, const std::string& warning) override {
+    warn_about_file(files_[file], warning);
+  }
 
   const time_histogram& counts() const { return counts_; }
   const coverage& covered() const { return covered_; }

@@ -14,6 +14,7 @@
 #include "oklog/env/time_zones.h"
 #include "oklog/input/input.h"
 #include "oklog/loss/kinds.h"
+#include "oklog/query/csv_rows.h"
 
 namespace oklog::input {
 
@@ -33,6 +34,10 @@ class line_input final : public input {
   // Sets the origin of lines that do not come from standard input. Call this before run().
   void set_origin(origin of) { of_ = std::move(of); }
 
+  // Joins the lines of CSV rows. `may_pause` is true if the input is a pipe instead of a file. Call
+  // this before run().
+  void set_csv(const csv_layout& layout, bool may_pause);
+
   // Returns an error if the input failed, or was stopped before its end.
   env::awaitable<result<>> run(sink& to) override;
   // Makes run() read the data that is already in the pipe and then return.
@@ -44,6 +49,8 @@ class line_input final : public input {
   env::awaitable<void> read_the_rest(sink* to);
   env::awaitable<void> take(std::string_view bytes, sink* to);
   env::awaitable<void> pass_on(line_piece next, sink* to);
+  env::awaitable<void> pass_record(std::string_view text, bool continuation, sink* to);
+  env::awaitable<void> pass_rows(text_end end, sink* to);
   env::awaitable<void> pass_lines(std::string_view lines, sink* to);
   env::awaitable<void> pass_dated(std::string_view lines, std::uint64_t ms, sink* to);
   std::uint64_t date(std::string_view record, bool continuation);
@@ -68,6 +75,10 @@ class line_input final : public input {
   stream_number stream_ = 0;
   std::deque<held_piece> held_;  // Lines that were read but not added because the task was stopped.
   std::string prefixed_;
+  std::optional<csv_layout> csv_;
+  text_end read_end_ = text_end::open;  // Describes what may follow each read.
+  std::string open_rows_;               // Holds the lines of a CSV row that is not complete yet.
+  bool reported_quote_ = false;
   bool finishing_ = false;
   bool ended_ = false;
   result<> outcome_;

@@ -248,6 +248,11 @@ inline constexpr auto kind_table = std::to_array<kind>({
      "the agent ignored the timestamps in {subject}, because their format is ambiguous (03/04/2026 "
      "could be March 4 or April 3)",
      "Make the program write dates such as 2026-03-04"},
+    {"input_quote_unclosed", altered, origin::agent,
+     "a CSV row in {subject} has a quote that is not closed, so its lines were stored separately "
+     "and its later columns cannot be read",
+     "Make the program close each quoted cell and double the quotes within it. A row with line "
+     "breaks may have at most 128 KiB"},
     {"input_line_split", altered, origin::agent,
      "some lines of {subject} were stored in several parts, because they were too long or were "
      "finished much later",

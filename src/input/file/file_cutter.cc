@@ -46,11 +46,17 @@ void add_line(std::string_view line, std::uint64_t ms, std::vector<piece>& to) {
 }
 
 // Groups complete lines into records and returns the number of bytes consumed. A record is held
-// back if it may continue, unless it begins a full read (`full`) and would block progress.
+// back if it may continue, unless it begins a full read (`full`) and would block progress. No
+// record begins within one of `rows`.
 std::size_t add_records(std::string_view lines, const cut_rules& rules, const dater& date,
-                        bool full, std::vector<piece>& to) {
+                        bool full, std::vector<piece>& to,
+                        const std::vector<csv_rows::span>& rows = {}) {
   std::vector<std::uint32_t> starts;
   const std::size_t unsettled = rules.starts->find(lines, starts);
+  std::erase_if(starts, [&rows](std::size_t start) {
+    const auto row = std::ranges::upper_bound(rows, start, {}, &csv_rows::span::end);
+    return row != rows.end() && row->begin < start;
+  });
   std::size_t begin = 0;
   for (std::size_t next = 0; begin < lines.size();) {
     while (next < starts.size() && starts[next] <= begin) ++next;
@@ -159,9 +165,32 @@ class cutter {
       end -= std::min(end, byte_order_mark.size());
     }
     const std::string_view rest = text.substr(end);
-    if (rest.empty() && take_with_next(text)) return;
-    take_lines(text.substr(0, end));
-    if (rest.find('\n') == none) take_unfinished(rest);
+    if (rest.empty() && !rules_.csv && take_with_next(text)) return;
+    const bool reaches_end = rest.find('\n') == none;
+    const bool is_all = reaches_end && rules_.last;
+    const bool full = end >= sink::add_bytes_max / 2;
+    const std::size_t settled = find_rows(is_all ? text : text.substr(0, end), is_all,
+                                          !rest.empty(), text.size() > csv_row_bytes_max);
+    if (settled < end) return take_lines(text.substr(0, settled), full);
+    if (!rows_.empty() && rows_.back().end > end) {  // The last row has no line feed.
+      end = rows_.back().begin;
+      rows_.pop_back();
+    }
+    take_lines(text.substr(0, end), full);
+    if (reaches_end) take_unfinished(text.substr(end));
+  }
+
+  // Finds the CSV rows that span lines, and returns the offset of the first row that must wait for
+  // more text. `has_rest` is true if further text follows `lines`. A row cannot wait if it begins a
+  // full read (`full`), because it would block all progress.
+  std::size_t find_rows(std::string_view lines, bool is_all, bool has_rest, bool full) {
+    if (!rules_.csv) return lines.size();
+    const text_end unfinished = rules_.quiet && !has_rest ? text_end::paused : text_end::open;
+    csv_rows rows = find_csv_rows(lines, *rules_.csv, is_all ? text_end::closed : unfinished);
+    if (rows.settled == 0 && full) rows = find_csv_rows(lines, *rules_.csv, text_end::closed);
+    out_.has_unclosed_quote = rows.has_unclosed;
+    rows_ = std::move(rows.joined);
+    return rows.settled;
   }
 
   // Processes the file's last lines together with the rest of their record from the next file.
@@ -182,23 +211,37 @@ class cutter {
     return true;
   }
 
-  void take_lines(std::string_view lines) {
+  void take_lines(std::string_view lines, bool full) {
     if (lines.empty()) return;
     if (rules_.times) rules_.times->look_ahead(lines);
     std::vector<piece> pieces;
-    std::size_t taken = lines.size();
-    if (rules_.starts) {
-      const bool full = lines.size() >= sink::add_bytes_max / 2;
-      taken = add_records(lines, rules_, own_dates(), full, pieces);
-    } else if (lines.size() > sink::add_bytes_max) {
-      pieces.push_back({without_feed(lines), 0, own_dates()(lines, 0), false});
-    } else if (rules_.times) {
-      rules_.times->add_lines(lines, pieces);
-    } else {
-      pieces.push_back({lines, count_line_feeds(lines), 0, false});
-    }
-    pass(taken);
+    pass(add_lines(lines, full, pieces));
     add_part(std::move(pieces));
+  }
+
+  // Returns the number of bytes consumed. See add_records() for `full`.
+  std::size_t add_lines(std::string_view lines, bool full, std::vector<piece>& to) {
+    if (rules_.starts) return add_records(lines, rules_, own_dates(), full, to, rows_);
+    std::size_t at = 0;
+    for (const auto [begin, end] : rows_) {
+      add_single_lines(lines.substr(at, begin - at), to);
+      const std::string_view row = lines.substr(begin, end - begin);
+      to.push_back({without_feed(row), 0, own_dates()(row, 0), false});
+      at = end;
+    }
+    add_single_lines(lines.substr(at), to);
+    return lines.size();
+  }
+
+  void add_single_lines(std::string_view lines, std::vector<piece>& to) {
+    if (lines.empty()) return;
+    if (lines.size() > sink::add_bytes_max) {
+      to.push_back({without_feed(lines), 0, own_dates()(lines, 0), false});
+    } else if (rules_.times) {
+      rules_.times->add_lines(lines, to);
+    } else {
+      to.push_back({lines, count_line_feeds(lines), 0, false});
+    }
   }
 
   // Processes the rest of a partly sent line. Returns false if the line is still incomplete.
@@ -239,7 +282,11 @@ class cutter {
       text.remove_prefix(mark.size());
     }
     std::size_t end = end_of_wide_lines(text, format_);
-    const bool open = end == 0 && (rules_.last || text.size() >= rules_.line_bytes_max);
+    const bool full = text.size() >= sink::add_bytes_max / 2;
+    // The last line of a CSV file may complete a row that began on an earlier line.
+    const bool ends_row = rules_.csv && rules_.last && !full && end + 2 <= text.size();
+    const bool open =
+        ends_row || (end == 0 && (rules_.last || text.size() >= rules_.line_bytes_max));
     if (open) end = text.size() / 2 * 2;
     if (end == 0) return;
     std::string& decoded = out_.made.emplace_back(decode_utf16(text.substr(0, end), format_));
@@ -252,28 +299,15 @@ class cutter {
       if (!rest.empty()) pieces.push_back({rest, 0, continued_date(), true});
       lines.remove_prefix(rest.size() + 1);
     }
-    const std::size_t taken = decoded.size() - lines.size() + add_decoded(lines, end, pieces);
+    const bool has_rest = end + 2 <= text.size();
+    const std::size_t settled = find_rows(lines, rules_.last && !has_rest, has_rest, full);
+    const std::size_t taken =
+        decoded.size() - lines.size() +
+        add_lines(lines.substr(0, settled), end >= sink::add_bytes_max / 4, pieces);
     const bool all = taken == decoded.size();
     out_.after.within_line = open && all;
     pass(all ? end : utf16_bytes(std::string_view(decoded).substr(0, taken)));
     add_part(std::move(pieces));
-  }
-
-  // Returns the number of bytes consumed. `wide_bytes` is the size of the lines in the file.
-  std::size_t add_decoded(std::string_view lines, std::size_t wide_bytes, std::vector<piece>& to) {
-    if (lines.empty()) return 0;
-    if (rules_.starts) {
-      const bool full = wide_bytes >= sink::add_bytes_max / 4;
-      return add_records(lines, rules_, own_dates(), full, to);
-    }
-    if (lines.size() > sink::add_bytes_max) {
-      to.push_back({without_feed(lines), 0, own_dates()(lines, 0), false});
-    } else if (rules_.times) {
-      rules_.times->add_lines(lines, to);
-    } else {
-      to.push_back({lines, count_line_feeds(lines), 0, false});
-    }
-    return lines.size();
   }
 
   // A container log interleaves two streams, so each stream has its own position.
@@ -426,6 +460,7 @@ class cutter {
   file_format format_;
   const cut_rules& rules_;
   cut_text out_;
+  std::vector<csv_rows::span> rows_;  // These are the CSV rows that find_rows() has joined.
 };
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,12 +13,14 @@
 #include "input/file/file_records.h"
 #include "input/file/file_state.h"
 #include "oklog/input/input.h"
+#include "oklog/query/csv_rows.h"
 
 namespace oklog::input {
 
 struct cut_rules {
   const record_starts* starts = nullptr;  // If null, each line is a record.
   event_time* times = nullptr;            // If null, lines get the current time.
+  std::optional<csv_layout> csv = {};     // If set, the lines of a CSV row form one record.
   // If true, the file has been idle for a while, so an unfinished record counts as complete.
   bool quiet = false;
   // If true, no more text is expected, so a line without a line feed also counts as complete.
@@ -52,6 +55,7 @@ struct cut_text {
   std::vector<cut_part> parts;
   cut_position after;            // Includes any text that was skipped after the last part.
   std::deque<std::string> made;  // Owns the decoded text that the pieces point into.
+  bool has_unclosed_quote = false;
 };
 
 // `text` is the file's content from `from.offset`, and the pieces point into it. Its size is at

@@ -211,11 +211,13 @@ boot_time file_input::impl::look_at(followed_file& f, boot_time now) {
     return false;
   };
   const bool readable = f.active && !f.passed_over && (!f.gone || f.opened) && f.left() > 0;
+  const bool has_header = f.columns && !f.columns->empty();
   const int tries = f.gone || f.rotated() ? 2 : 3;
   if (readable && f.tried < tries && is_over(f.grown, last_line_wait(f))) {
     f.tried = f.tried < 2 ? 2 : 3;
     f.news = true;
-  } else if (readable && joins_lines(f) && f.tried < 1 && is_over(f.grown, record_wait)) {
+  } else if (readable && (joins_lines(f) || has_header) && f.tried < 1 &&
+             is_over(f.grown, record_wait)) {
     f.tried = 1;
     f.news = true;
   }
@@ -478,6 +480,8 @@ read_order file_input::impl::order_for(const followed_file& f, boot_time now) co
   if (f.state->offset == 0) add_taken_starts(f, order);
   order.columns = !f.columns;
   order.fields_lines = f.columns && is_fields_line(*f.columns);
+  const auto given = std::ranges::find(rule.is.labels, columns_label, &label::name);
+  order.header = given != rule.is.labels.end() ? given->value : f.columns.value_or("");
   return order;
 }
 
@@ -664,9 +668,7 @@ void file_input::impl::take_outcome(followed_file& f, const file_reading& readin
       }
       return;
   }
-  if (reading.unclear_dates && troubles_.insert(f.path).second) {
-    report("input_dates_ambiguous", f.rule, {.subject = f.path});
-  }
+  report_misread(f, reading);
   const boot_time now = env_.clock.boot();
   f.note_size(reading, now);
   // A file that was deleted while it waited has been idle since then. If each such file waited for

@@ -98,6 +98,7 @@ class file_input::impl {
   boot_time all_seen(boot_time told) const;
   void look_at_clocks();
   boot_time look_at(followed_file& f, boot_time now);
+  void report_misread(const followed_file& f, const file_reading& reading);
   void report_gone(followed_file& f);
   void report_missed(const std::string& source, std::uint64_t count);
   std::size_t first_rule_of(const std::string& source) const;
@@ -180,7 +181,7 @@ class file_input::impl {
   env::event settled_;  // Notified when a scan ends or a file has been rewound.
   file_origins origins_;
   mark anew_noted_ = 0;
-  std::set<std::string> troubles_;
+  std::set<std::pair<std::string, std::string>> misread_;  // The reported paths and problems.
   std::set<std::string> told_unused_;  // The patterns that were logged as matching no file.
   seldom failures_;
 };

@@ -169,19 +169,35 @@ class reader {
     return full_ || order_.next ? cut(line_bytes_max) : result<>();
   }
 
-  // Uses a separate buffer, because the pieces point into the main buffer.
-  result<> find_columns() {
-    TRY_LET(const auto text, open_text(out_.opened->file));
+  // Returns nullopt if a header may still be written. Uses a separate buffer, because the pieces
+  // point into the main buffer.
+  result<std::optional<std::string>> read_header(file_text& text) const {
     std::string buffer;
-    TRY_LET(const std::string_view first, text->load(0, header_search_bytes, buffer));
+    TRY_LET(const std::string_view first, text.load(0, header_search_bytes, buffer));
     std::string top =
         is_wide(state_.format) ? decode_utf16(first, state_.format) : std::string(first);
     const bool may_grow = first.size() < header_search_bytes || first.ends_with(nul_run);
     if (may_grow) top.resize(top.rfind('\n') + 1);
     std::string columns = csv_columns(state_.source, top);
-    if (columns.empty() && may_grow && may_precede_header(top)) return {};
-    out_.columns = columns;
-    return is_fields_line(columns) ? find_last_fields_line(*text) : result<>();
+    if (columns.empty() && may_grow && may_precede_header(top)) return std::optional<std::string>();
+    return std::optional(std::move(columns));
+  }
+
+  result<> find_columns() {
+    TRY_LET(const auto text, open_text(out_.opened->file));
+    TRY_LET(out_.columns, read_header(*text));
+    return is_fields_line(out_.columns.value_or("")) ? find_last_fields_line(*text) : result<>();
+  }
+
+  // Returns nullopt if the file is not CSV, or if `news` has no quoted cell.
+  result<std::optional<csv_layout>> find_csv_layout(std::string_view news) const {
+    const std::optional<csv_layout> known = csv_layout_of(state_.source, order_.header);
+    if (!known || !dates_itself() || news.find('"') == news.npos)
+      return std::optional<csv_layout>();
+    if (!order_.columns || !order_.header.empty()) return known;
+    TRY_LET(const auto text, open_text(out_.opened->file));
+    TRY_LET(const std::optional<std::string> header, read_header(*text));
+    return csv_layout_of(state_.source, header.value_or(""));
   }
 
   // Finds the last `#Fields` line before the saved position, because the columns there may differ
@@ -307,7 +323,9 @@ class reader {
     const bool ends = !full_ && (rules.quiet || rules.last) && news.size() <= sink::add_bytes_max;
     if (ends && order_.next) next_ = beginning_of(*order_.next);
     rules.next = next_;
+    TRY_LET(rules.csv, find_csv_layout(news));
     TRY_LET(cut_text lines, cut_dated(news, rules));
+    out_.unclosed_quote = lines.has_unclosed_quote;
     if (order_.fields_lines && !lines.parts.empty() && is_fields_line(news)) {
       out_.columns = csv_columns({}, news);
     }

@@ -56,6 +56,7 @@ struct read_order {
   state_ptr before = {};      // The previous file's state, if an older version read past its end.
   bool columns = false;       // If true, the read looks for a CSV header (see csv_columns.h).
   bool fields_lines = false;  // True if the file has a `#Fields` line and may have others.
+  std::string header = {};  // The `columns` label of the lines, or empty if they have none so far.
 };
 
 struct read_part {
@@ -74,8 +75,9 @@ struct file_reading {
     failed,
   };
   outcome is = outcome::read;
-  std::string why;             // Also set if a compressed file was read but is damaged.
-  bool unclear_dates = false;  // True if the day and month are ambiguous, as in 03/04/2026.
+  std::string why;              // Also set if a compressed file was read but is damaged.
+  bool unclear_dates = false;   // True if the day and month are ambiguous, as in 03/04/2026.
+  bool unclosed_quote = false;  // True if a CSV row has a quote that is never closed.
   env::file_facts facts;
   // The offset at which the file's reserved space begins (see file_zeros.h), if the read reached
   // it.

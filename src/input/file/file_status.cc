@@ -144,6 +144,17 @@ void file_input::impl::report(loss::kind_code code, std::size_t rule, loss::even
   report_loss(env_, *sink_, code, std::move(e));
 }
 
+// Reports each kind of problem only once for a path.
+void file_input::impl::report_misread(const followed_file& f, const file_reading& reading) {
+  const auto is_new = [&](const char* problem) { return misread_.emplace(f.path, problem).second; };
+  if (reading.unclear_dates && is_new("dates")) {
+    report("input_dates_ambiguous", f.rule, {.subject = f.path});
+  }
+  if (reading.unclosed_quote && is_new("quote")) {
+    report("input_quote_unclosed", f.rule, {.subject = f.path});
+  }
+}
+
 void file_input::impl::report_skipped(std::size_t rule, const std::string& path,
                                       const std::string& reason) {
   // The loss log writes only one warning every few seconds, but every path should be logged.

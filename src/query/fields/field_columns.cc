@@ -8,6 +8,7 @@
 #include "oklog/base/ascii.h"
 #include "oklog/base/utf16.h"
 #include "oklog/query/csv_columns.h"
+#include "oklog/query/csv_rows.h"
 #include "query/fields/failed_request.h"
 #include "query/fields/field_number.h"
 
@@ -92,6 +93,25 @@ std::string_view fields_line_in(std::string_view text) {
   return {};
 }
 
+// A column's name has a space in place of each line break.
+std::string on_one_line(std::string_view text) {
+  std::string line;
+  for (const char c : text) {
+    if (c == '\n' && line.ends_with('\r')) line.pop_back();
+    line += c == '\n' ? ' ' : c;
+  }
+  return line;
+}
+
+// Returns the text with its first row of several lines on one line, because it may be the header.
+std::string with_whole_header(std::string_view text) {
+  const csv_rows rows = find_csv_rows(text, {}, text_end::closed);
+  if (rows.joined.empty()) return std::string(text);
+  const auto [begin, end] = rows.joined.front();
+  return std::string(text.substr(0, begin)) + on_one_line(text.substr(begin, end - begin - 1)) +
+         std::string(text.substr(end - 1));
+}
+
 // Returns the first row or else the comment above it, or "" if neither looks like a header.
 std::string_view csv_header_in(std::string_view text) {
   std::string_view comment;
@@ -133,13 +153,21 @@ bool may_precede_header(std::string_view text) {
 std::string csv_columns(std::string_view path, std::string_view text) {
   text = text.substr(0, header_search_bytes);
   std::string_view header = fields_line_in(text);
-  if (header.empty() && is_csv_name(path)) header = csv_header_in(text);
+  const std::string csv = header.empty() && is_csv_name(path) ? with_whole_header(text) : "";
+  if (!csv.empty()) header = csv_header_in(csv);
   // Labels have a maximum size, so the columns that do not fit remain unnamed.
   if (header.size() > label_value_bytes_max) {
     header = header.substr(0, header.rfind(separator_in(header), label_value_bytes_max));
   }
   const bool fits = header.size() <= label_value_bytes_max && valid_utf8(header);
   return fits ? std::string(header) : std::string();
+}
+
+std::optional<csv_layout> csv_layout_of(std::string_view path, std::string_view header) {
+  if (header.empty()) return is_csv_name(path) ? std::optional(csv_layout()) : std::nullopt;
+  if (is_fields_line(header)) return std::nullopt;
+  const bool is_whole = header.size() <= whole_header_bytes_max;
+  return csv_layout{separator_in(header), is_whole ? names_in(header).size() : 0};
 }
 
 bool has_column(const label_set& labels, std::string_view name) {
@@ -172,7 +200,8 @@ bool field_columns::is_heading(std::string_view line) const {
   line = without_end(line);
   if (from_fields_line_ ? line.starts_with('#') : is_csv_comment(line)) return true;
   return std::ranges::all_of(names_, [&](const std::string& name) {
-    return trim(text_of_cell(take_csv_cell(line, {&separator_, 1})), " ") == name;
+    const std::string_view cell = trim(text_of_cell(take_csv_cell(line, {&separator_, 1})), " ");
+    return cell == name || (cell.find('\n') != cell.npos && trim(on_one_line(cell), " ") == name);
   });
 }
 
