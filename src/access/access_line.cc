@@ -15,6 +15,7 @@
 #include "oklog/base/byte_count.h"
 #include "oklog/base/bytes.h"
 #include "oklog/base/date_text.h"
+#include "oklog/base/line_ends.h"
 #include "oklog/base/percent.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf16.h"
@@ -323,18 +324,29 @@ result<std::vector<access_line>> read_access_lines(std::string_view text) {
   if (text.find('\0') != text.npos)
     return expected("plain text in UTF-8, but the file may be in UTF-16");
   text = without_mark(text);
+  const auto wrong_line_ends = [] {
+    return expected(
+        "lines that end in LF or CRLF, but found a carriage return (CR) without a line feed. "
+        "Convert the file with tr '\\r' '\\n'");
+  };
+  if (has_cr_lines(text)) return wrong_line_ends();
+  const bool has_lone_cr = find_lone_cr(text) != text.npos;
   line_list list;
   for (std::size_t number = 1; !text.empty(); ++number) {
-    auto words = words_of(take_until(text, '\n'));
+    const std::string_view written = take_until(text, '\n');
+    auto words = words_of(written);
     if (words.empty()) continue;
     const std::string where = "line " + std::to_string(number);
     auto line = line_reader(std::move(words)).read();
+    if (!line && find_lone_cr(written) != written.npos)
+      return with_context(where, wrong_line_ends());
     if (!line) return with_context(where, std::move(line).error());
     if (auto added = list.add(std::move(*line)); !added) {
       return with_context(where, std::move(added).error());
     }
   }
   if (list.lines.empty()) {
+    if (has_lone_cr) return wrong_line_ends();
     return expected("at least one line that grants access, such as: everyone admin * open");
   }
   return std::move(list.lines);

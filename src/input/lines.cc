@@ -7,6 +7,7 @@
 #include "input/file/file_dates.h"
 #include "input/report_loss.h"
 #include "oklog/base/find_bytes.h"
+#include "oklog/base/line_ends.h"
 
 namespace oklog::input {
 namespace {
@@ -102,6 +103,13 @@ env::awaitable<void> line_input::read_the_rest(sink* to) {
 }
 
 env::awaitable<void> line_input::take(std::string_view bytes, sink* to) {
+  // A slow writer's lines arrive one at a time.
+  const bool follows_cr = std::exchange(ended_in_cr_, bytes.ends_with('\r')) && ended_in_cr_ &&
+                          bytes.front() != '\r' && bytes.find('\n') == bytes.npos;
+  if (!reported_cr_ && (follows_cr || has_cr_lines(bytes))) {
+    reported_cr_ = true;
+    report(*to, "input_cr_lines");
+  }
   line_piece next;
   while (splitter_->next(bytes, next)) co_await pass_on(next, to);
   const text_end end = splitter_->held_bytes() == 0 ? read_end_ : text_end::open;

@@ -7,6 +7,7 @@
 #include "cmd/oklog/query/pipe_input.h"
 #include "cmd/oklog/query/request.h"
 #include "cmd/oklog/query/sorted_segment.h"
+#include "oklog/base/line_ends.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
 #include "oklog/grep/text_source.h"
@@ -19,6 +20,7 @@ namespace {
 
 constexpr std::size_t pieces_a_thread = 4;     // of the file whose turn it is
 constexpr std::size_t waiting_pieces_max = 4;  // of each file that waits for its turn
+constexpr std::size_t cr_sample_bytes = std::size_t{16} * 1024;
 
 result<grep::text_pieces> open_pieces(const env::environment& env, const named_file& f,
                                       const reading_end& end) {
@@ -101,6 +103,12 @@ void search(const run_state& run, std::size_t file, searched_piece& p) {
     return;
   }
   p.text = *text;
+  // Only the first and last lines are checked, so that the search stays fast.
+  const std::size_t written = p.piece.file != nullptr ? p.piece.size : p.piece.text.size();
+  const std::string_view lines = p.text.substr(0, written);  // load() may have added a line feed.
+  p.has_cr_lines = has_cr_lines(lines.substr(0, cr_sample_bytes)) ||
+                   (lines.size() > cr_sample_bytes &&
+                    has_cr_lines(lines.substr(lines.size() - cr_sample_bytes)));
   const where_clause& where = run.task.where;
   if (run.task.wants == piece_wants::count && where.empty() && p.rows.empty()) {
     p.matches = run.task.match->count_in_lines(p.text);
@@ -239,6 +247,11 @@ class file_search {
       if (found_[i].failed) {
         trouble_ = found_[i].failed->what;
       } else {
+        if (found_[i].has_cr_lines && !std::exchange(warned_of_cr_, true)) {
+          run_.sink.warn(file_,
+                         "lines end in a carriage return (CR) without a line feed, so several of "
+                         "them count as one line. Convert them with tr '\\r' '\\n'");
+        }
         run_.text_bytes += found_[i].text.size();
         run_.heed(run_.sink.take(file_, found_[i]));
       }
@@ -272,6 +285,7 @@ class file_search {
   std::optional<csv_layout> csv_;
   std::string open_rows_;
   bool has_unclosed_quote_ = false;
+  bool warned_of_cr_ = false;
   bool awaits_header_ = false;        // a pipe cannot be read ahead
   std::deque<searched_piece> found_;  // used again, for their buffers
   std::size_t used_ = 0;              // of them

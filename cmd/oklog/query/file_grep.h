@@ -29,6 +29,7 @@ struct searched_piece {
   std::vector<line_hit> hits;  // where hits are wanted
   std::string lines;           // where lines are wanted: as they are printed
   std::uint64_t matches = 0;
+  bool has_cr_lines = false;
   std::optional<error> failed;
 };
 

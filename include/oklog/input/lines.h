@@ -79,6 +79,8 @@ class line_input final : public input {
   text_end read_end_ = text_end::open;  // Describes what may follow each read.
   std::string open_rows_;               // Holds the lines of a CSV row that is not complete yet.
   bool reported_quote_ = false;
+  bool reported_cr_ = false;
+  bool ended_in_cr_ = false;  // True if the last byte that was read is a carriage return.
   bool finishing_ = false;
   bool ended_ = false;
   result<> outcome_;

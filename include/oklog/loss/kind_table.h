@@ -253,6 +253,10 @@ inline constexpr auto kind_table = std::to_array<kind>({
      "and its later columns cannot be read",
      "Make the program close each quoted cell and double the quotes within it. A row with line "
      "breaks may have at most 128 KiB"},
+    {"input_cr_lines", altered, origin::agent,
+     "lines in {subject} end in a carriage return (CR) without a line feed, so several of them are"
+     " stored as one line",
+     "Make the program end its lines with LF or CRLF, or convert them with the `tr` command"},
     {"input_line_split", altered, origin::agent,
      "some lines of {subject} were stored in several parts, because they were too long or were "
      "finished much later",

@@ -8,6 +8,7 @@
 #include "input/file/file_midnights.h"
 #include "input/file/file_search.h"
 #include "input/file/file_zeros.h"
+#include "oklog/base/line_ends.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf8.h"
 #include "oklog/grep/text_source.h"
@@ -326,6 +327,11 @@ class reader {
     TRY_LET(rules.csv, find_csv_layout(news));
     TRY_LET(cut_text lines, cut_dated(news, rules));
     out_.unclosed_quote = lines.has_unclosed_quote;
+    if (!is_wide(state_.format)) {
+      out_.cr_lines = dates_itself() && has_cr_lines(news);
+    } else if (lines.parts.empty() || lines.after.within_line) {
+      out_.cr_lines = has_cr_lines(decode_utf16(news, state_.format));
+    }
     if (order_.fields_lines && !lines.parts.empty() && is_fields_line(news)) {
       out_.columns = csv_columns({}, news);
     }

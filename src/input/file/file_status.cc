@@ -153,6 +153,8 @@ void file_input::impl::report_misread(const followed_file& f, const file_reading
   if (reading.unclosed_quote && is_new("quote")) {
     report("input_quote_unclosed", f.rule, {.subject = f.path});
   }
+  if (reading.cr_lines && is_new("line ends"))
+    report("input_cr_lines", f.rule, {.subject = f.path});
 }
 
 void file_input::impl::report_skipped(std::size_t rule, const std::string& path,

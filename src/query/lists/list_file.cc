@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/base/ascii.h"
+#include "oklog/base/line_ends.h"
 #include "oklog/base/size_text.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf16.h"
@@ -204,6 +205,9 @@ result<list_file> read_list_file(std::string bytes, const list_format& format) {
   TRY(check_list_is_text(text, format));
   // Spreadsheets on a Mac may end lines with CR alone.
   if (text.find('\n') == text.npos) std::ranges::replace(text, '\r', '\n');
+  for (std::size_t at = find_lone_cr(text); at != text.npos; at = find_lone_cr(text, at)) {
+    text[at] = '\n';
+  }
   const bool latin1 = format.mode == list_mode::words && !valid_utf8(text);
   if (latin1) text = from_latin1(text);
   list_gatherer all(format);

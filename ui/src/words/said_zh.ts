@@ -138,6 +138,7 @@ export const noticesZh: Record<string, string> = {
   file_redated: "{subject} 中部分日志（{lines}）的时间戳早于保留期限，采集端已改用较晚的时间戳。如需保留原时间戳，请在发送旧文件之前用 `oklog keep` 延长保留期限",
   input_dates_ambiguous: "{subject} 中的日期格式有歧义（03/04/2026 可能是 3 月 4 日或 4 月 3 日），采集端忽略了这些时间戳。请让程序写出 2026-03-04 这样的日期",
   input_quote_unclosed: "{subject} 中有一行 CSV 的引号没有闭合，因此它的各行被分开存储，后面的列无法读取。请让程序闭合每个带引号的单元格，并把其中的引号写两次；含换行的 CSV 行最多 128 KiB",
+  input_cr_lines: "{subject} 中的日志行以回车符（CR）结尾而没有换行符，因此多行被存为一行。请让程序用 LF 或 CRLF 结束每一行，或用 `tr` 命令转换",
   input_line_split: "{subject} 的部分日志行过长或很久之后才写完，已分成几段存储。请让程序写较短的行，并一次写完；搜索只能找到位于同一段内的文本",
   journal_gap: "采集端未能读取 {subject} 的部分日志（{lines}）：{reason}。请用 `journalctl --verify` 检查；若没有损坏，请调高 journald.conf 中的 SystemMaxUse，让条目保留更久",
   journal_suppressed: "{subject} 写日志过快，journald 丢弃了它的部分日志（{lines}）。请调高该服务单元文件中的 LogRateLimitBurst；对于内核，请调高 log_buf_len",
