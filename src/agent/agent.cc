@@ -514,6 +514,11 @@ std::uint64_t agent::read_until_ms() const {
   return until;
 }
 
+bool agent::has_found_sources() const {
+  return std::ranges::all_of(inputs_,
+                             [](const auto& source) { return source->has_found_sources(); });
+}
+
 bool agent::all_read() const {
   const auto is_read = [](const std::unique_ptr<input::input>& source) {
     const auto all = source->status();

@@ -81,6 +81,8 @@ class agent {
   // See forwarder::why_rejected().
   std::string why_rejected() const;
 
+  // Returns false while status_json() may lack files, because their first scan has not ended.
+  bool has_found_sources() const;
   // For /-/status.
   std::string status_json() const;
   // Returns "NAME: reason" for the first few sources that cannot be read.

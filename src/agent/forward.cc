@@ -129,6 +129,7 @@ class forwarder::impl {
   std::optional<result<std::string>> first_;  // of the pipe; empty: it has ended
   env::event startup_ended_;
   bool ready_ = false;
+  boot_time ready_at_{};
   bool stopping_ = false;
 };
 
@@ -142,11 +143,18 @@ env::awaitable<result<>> forwarder::impl::say(std::string type, std::string text
 env::awaitable<result<>> forwarder::impl::send_status(http::responder* out) {
   if (!ready_) (void)co_await startup_ended_.wait_for(startup_wait);
   if (!ready_) co_return fail(errc::unavailable, still_starting);
+  // The first scan for files may be slow, so the status does not wait for it indefinitely.
+  while (!agent_->has_found_sources() && env_.clock.boot() - ready_at_ < startup_wait) {
+    co_await env_.loop.sleep(std::chrono::milliseconds(10));
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) break;
+  }
   co_return co_await say("application/json; charset=utf-8", agent_->status_json(), out);
 }
 
 void forwarder::impl::announce_ready() {
   ready_ = true;
+  ready_at_ = env_.clock.boot();
   startup_ended_.notify();
   if (!api_) return;
   env_.log.info("ready", {{"addresses", format(named_addresses{{"api", api_->local()}})}});

@@ -63,6 +63,16 @@ env::awaitable<result<>> own_agent::begin(const env::address& lines, const env::
   co_return result<>{};
 }
 
+env::awaitable<void> own_agent::wait_for_sources() {
+  const boot_time deadline = env_.clock.boot() + std::chrono::seconds(1);
+  // run() takes the inputs when it starts.
+  while ((!inputs_.empty() || !agent_->has_found_sources()) && env_.clock.boot() < deadline) {
+    co_await env_.loop.sleep(std::chrono::milliseconds(5));
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) co_return;
+  }
+}
+
 env::awaitable<void> own_agent::run() {
   (void)co_await agent_->run(std::move(inputs_));  // run() logs the outcome.
   ended_ = !stopping_;

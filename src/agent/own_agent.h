@@ -34,6 +34,8 @@ class own_agent {
 
   // `lines` and `api` are the node's own addresses. If this fails, the node cannot start.
   env::awaitable<result<>> begin(const env::address& lines, const env::address& api);
+  // Waits briefly for the first scan, so that the node's first status lists the agent's files.
+  env::awaitable<void> wait_for_sources();
   // Delivers the remaining lines or leaves them in the spool. REQUIRES: the node accepts lines.
   env::awaitable<void> end();
   void reload();

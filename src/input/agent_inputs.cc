@@ -98,6 +98,8 @@ class combined_inputs final : public agent_inputs {
     return all;
   }
 
+  bool has_found_sources() const override { return files_.has_found_sources(); }
+
   std::uint64_t read_until_ms() const override {
     const std::uint64_t files = files_.read_until_ms();
     return std::min(files, others_.read_until_ms().value_or(files));

@@ -297,6 +297,7 @@ env::awaitable<result<>> process::impl::open_for_lines() {
   }
   ready_ = true;
   for (const auto& f : *features_) f->on_ready(loops_);
+  if (agent_) co_await agent_->wait_for_sources();
   co_return co_await announce();
 }
 

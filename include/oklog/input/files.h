@@ -73,6 +73,7 @@ class file_input final : public input {
   env::awaitable<result<>> run(sink& to) override;
   std::vector<source_status> status() const override;
   std::vector<source_status> busy_status() const override;
+  bool has_found_sources() const override;
   std::uint64_t read_until_ms() const override;
 
   // Replaces the rules. The read positions of files that no longer match are kept, in case a later

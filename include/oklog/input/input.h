@@ -162,6 +162,8 @@ class input {
   // Reloads the configuration. Called on SIGHUP.
   virtual void reload() {}
   virtual std::vector<source_status> status() const = 0;
+  // Returns false while status() is incomplete, because the input is still finding its sources.
+  virtual bool has_found_sources() const { return true; }
   // Like status(), but omits sources that have been idle for a few seconds, as most files are.
   virtual std::vector<source_status> busy_status() const { return status(); }
   // Returns a time such that all lines written to the source before it are in the sink, or 0 if

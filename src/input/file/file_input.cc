@@ -275,6 +275,9 @@ std::vector<source_status> file_input::status() const {
 std::vector<source_status> file_input::busy_status() const {
   return impl_->busy_status();
 }
+bool file_input::has_found_sources() const {
+  return impl_->has_found_sources();
+}
 void file_input::configure(std::vector<file_rule> rules) {
   impl_->configure(std::move(rules));
 }

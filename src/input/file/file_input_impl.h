@@ -54,6 +54,7 @@ class file_input::impl {
   env::awaitable<result<>> run(sink& to);
   std::vector<source_status> status() const;
   std::vector<source_status> busy_status() const;
+  bool has_found_sources() const { return surveyed_; }
   void configure(std::vector<file_rule> rules);
   env::awaitable<result<>> reset(std::string name);
   std::uint64_t read_until_ms() const;
