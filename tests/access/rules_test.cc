@@ -208,6 +208,13 @@ TEST_CASE("the access file tolerates common variations in formatting and encodin
   CHECK(name_of(parsed("a read * " + upper), {token(1)}) == "a");
 }
 
+TEST_CASE("an access file whose lines end in a lone CR is refused with that cause") {
+  for (const char* text : {"# the rules\rall read * open\r", "a read * open\rb write * open\r\n",
+                           "# one\n# two\n# three\rall read * open\n"}) {
+    CHECK(said(text).find("a carriage return (CR) without a line feed") != std::string::npos);
+  }
+}
+
 TEST_CASE("an error about the access file includes the line number but never reveals a token") {
   const std::string hash = token_hash(token(1));
   const std::vector<std::pair<std::string, std::string>> wrong{

@@ -303,4 +303,31 @@ TEST_CASE("K5: a file's lines stay in order if the clock moves back slightly", "
   CHECK(read_at(first - 5000) == first - 5000);
 }
 
+TEST_CASE("K53: a date such as 01/02/2026 keeps its reading after the file is modified",
+          "[input]") {
+  const file_rule rule{
+      .paths = {"/var/log/*.log"}, .start = file_start::beginning, .time = line_time::line};
+  dated_machine m("UTC0", rule);
+  m.pass(36h);
+  const std::string first = "01/02/2026 06:00:00 first\n";
+  m.write(first);
+  m.start();
+  m.stop();
+  m.pass(24h * 32);
+  // Both readings of these dates are in the past by now.
+  const std::string second = "01/02/2026 07:00:00 second\n";
+  m.write(second);
+  m.start();
+  m.stop();
+  // This file is read for the first time, and only its last line shows the order.
+  m.write(first + "02/03/2026 06:00:00 last\n", "/var/log/b.log");
+  m.start();
+  std::vector<std::string> times;
+  for (const kept_record& r : m.records()) {
+    times.push_back(format_rfc3339(from_unix_ms(static_cast<std::int64_t>(r.ms))).substr(0, 13));
+  }
+  CHECK(times == std::vector<std::string>{"2026-01-02T06", "2026-01-02T07", "2026-01-02T06",
+                                          "2026-02-03T06"});
+}
+
 }  // namespace oklog::input

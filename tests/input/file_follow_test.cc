@@ -1,6 +1,7 @@
 // Tests files that are written, rotated and deleted while a simulated agent reads them.
 #include <catch2/catch.hpp>
 
+#include "input/file/file_reader.h"
 #include "input/memory_sink.h"
 #include "input/packed.h"
 #include "oklog/base/json.h"
@@ -52,6 +53,12 @@ class machine {
     REQUIRE((*f)->append(text));
   }
   void truncate(const std::string& path) { REQUIRE((*disk().open_append(path))->truncate(0)); }
+  // Writes into the reserved space of a file, without changing its size.
+  void overwrite(const std::string& path, std::size_t offset, std::string_view text) {
+    std::string all = *disk().contents(path);
+    truncate(path);
+    write(path, all.replace(offset, text.size(), text));
+  }
   void copy(const std::string& from, const std::string& to) { write(to, *disk().contents(from)); }
   void copy_and_truncate(const std::string& from, const std::string& to) {
     copy(from, to);
@@ -400,6 +407,93 @@ TEST_CASE("files: a file is not added twice if several scans find it before it i
   m.pass(1min);
   CHECK(m.read().size() == 320);
   CHECK(m.input().status().size() == 320);
+}
+
+TEST_CASE("K53: a preallocated log keeps the lines that are written after a long pause",
+          "[input]") {
+  const std::size_t reserved = GENERATE(100U, 300'000U, 3'000'000U);
+  machine m({live_logs}, "1\n" + std::string(reserved, '\0'));
+  m.pass(61min);
+  CHECK(m.input().status().at(0).behind == 0);
+  m.overwrite("/var/log/a.log", 2, "2\nhal");
+  m.pass(10s);
+  m.restart();
+  m.pass(10s);
+  m.overwrite("/var/log/a.log", 7, "f\n");
+  m.pass(10s);
+  CHECK(m.read() == strings{"1", "2", "half"});
+  m.overwrite("/var/log/a.log", reserved - 20, "after a gap\n");
+  m.pass(10s);
+  CHECK(m.read() == strings{"1", "2", "half", "after a gap"});
+}
+
+TEST_CASE("files: a compressed file is read past a long run of NUL bytes", "[input]") {
+  machine m({all_logs});
+  m.write("/var/log/a.log.1.gz", packed("1\n" + std::string(3'000'000, '\0') + "2\n"));
+  m.start();
+  m.pass(30s);
+  CHECK(m.read() == strings{"1", "2"});
+}
+
+TEST_CASE("files: a position that version 0.6.0 saved after reserved space is moved back",
+          "[input]") {
+  machine m({});
+  const std::string nuls(5000, '\0');
+  m.write("/var/log/a.log", "1\n2\n" + nuls);
+  file_state saved;
+  saved.place = "/var/log/a.log";
+  saved.format = file_format::plain;
+  saved.offset = 2;
+  saved.note("1\n", 1);
+  saved.head = hash_of("1\n");
+  saved.offset = 4 + nuls.size();
+  saved.note(nuls, 2);
+  read_order order;
+  order.state = std::make_shared<const file_state>(saved);
+  const file_reading reading = read_more(m.disk(), order, {});
+  REQUIRE(reading.parts.size() == 1);
+  CHECK(reading.parts[0].pieces.at(0).text == "2\n");
+  CHECK(reading.after->offset == 4);
+}
+
+TEST_CASE("files: a file that waits for the previous one survives the next rotation", "[input]") {
+  machine m({{.paths = {"/var/log/a.log"}, .multiline = "auto"}}, "0\n");
+  strings wanted{"0"};
+  for (int i = 1; i <= 8; ++i) {
+    m.write("/var/log/a.log", "end of " + std::to_string(i - 1) + "\n");
+    m.write("/var/log/next.tmp", std::to_string(i) + "\n");
+    REQUIRE(m.disk().rename("/var/log/next.tmp", "/var/log/a.log"));
+    wanted.insert(wanted.end(), {"end of " + std::to_string(i - 1), std::to_string(i)});
+    m.pass(800ms);
+  }
+  m.pass(20s);
+  CHECK(m.read() == wanted);
+}
+
+TEST_CASE("K53: a CSV row is split in the same way whether it is followed or read later",
+          "[input]") {
+  const strings rows{"id,text,status", "1,\"a\nb, c\n\nd\",500", "2,\"open,501", "3,x,200",
+                     "4,\"no line\nfeed\",500"};
+  const bool wide = GENERATE(false, true);
+  const file_rule rule{.paths = {"/var/log/*.csv"}, .multiline = GENERATE("", "auto")};
+  std::string text = wide ? "\xff\xfe" : "";
+  for (const std::string& row : rows) {
+    for (const char c : row + (&row == &rows.back() ? "" : "\n")) {
+      text += wide ? std::string{c, '\0'} : std::string{c};
+    }
+  }
+  for (const std::size_t step : {std::size_t{6}, text.size()}) {
+    CAPTURE(wide, rule.multiline, step);
+    machine m({rule});
+    m.start();
+    for (std::size_t at = 0; at < text.size(); at += step) {
+      m.write("/var/log/a.csv", text.substr(at, step));
+      m.pass(3s);
+      m.restart();
+    }
+    m.pass(61min);
+    CHECK(m.read() == rows);
+  }
 }
 
 TEST_CASE("files: the NUL bytes that a writer leaves after a truncation are skipped", "[input]") {

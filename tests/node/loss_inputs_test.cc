@@ -238,8 +238,46 @@ const loss_scenario deleted("file_deleted", [] {
   m.follow();  // A restart does not report the file again.
   return m.status_with(
       "/var/log/app.log or one of its rotated files was deleted or truncated before the agent had "
-      "read its "
-      "last 10 bytes");
+      "read it to the end, so at least 10 bytes are missing");
+});
+
+TEST_CASE("input losses: the bytes of several deleted files are added up", "[node]") {
+  agent_machine m(private_line(1) + "unfinished");
+  m.remove(app_log);
+  m.world.run_for(20s);
+  m.write(app_log, private_line(2) + "short");
+  m.world.run_for(20s);
+  m.remove(app_log);
+  m.world.run_for(20s);
+  CHECK_THAT(m.reported(), Catch::Contains("at least 15 bytes"));
+}
+
+const loss_scenario missed("file_missed", [] {
+  agent_machine m(private_line(1), "/var/log/busy.log");
+  m.spool.full = true;
+  m.write("/var/log/busy.log", "blocks the reader\n");
+  m.world.run_for(5s);
+  m.write(app_log, "");
+  m.world.run_for(20s);
+  m.write("/var/log/app.new", private_line(3));
+  m.write(app_log, private_line(2));
+  REQUIRE(m.host.disk().rename("/var/log/app.new", app_log));
+  m.world.run_for(20s);
+  m.spool.full = false;
+  m.world.run_for(20s);
+  return m.status_with("could not open at least 1 of its files");
+});
+
+const loss_scenario unclosed_quote("input_quote_unclosed", [] {
+  agent_machine m;
+  m.write("/var/log/a.csv", "id,text\n1,\"" + private_line(1) + "2,next\n");
+  m.follow({{"/var/log/a.csv"}});
+  return m.status_with("a CSV row in /var/log/a.csv has a quote that is not closed");
+});
+
+const loss_scenario cr_lines("input_cr_lines", [] {
+  agent_machine m(private_line(1) + "two\rthree\r");
+  return m.status_with("lines in /var/log/app.log end in a carriage return");
 });
 
 const loss_scenario replaced_file("file_replaced", [] {

@@ -79,6 +79,7 @@ TEST_CASE(
        {std::string("evil.com\n1.2.3.4"), windows, "\xef\xbb\xbf" + windows,
         "\xff\xfe" + in_utf16(windows, true), "\xfe\xff" + in_utf16(windows, false),
         in_utf16(windows, true), in_utf16(windows, false), std::string("evil.com\r1.2.3.4\r"),
+        std::string("# feed\revil.com\r1.2.3.4\r\n"),
         std::string("# feed\n\n  evil.com\t# since May\n; so\n1.2.3.4 ; SBL1\n1.2.3.4\xc2\xa0\n"),
         std::string("\"evil.com.\"\n1.2.3.4/32\n")}) {
     CHECK(list_from_file(file)->text() == canonical);

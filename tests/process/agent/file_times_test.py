@@ -68,6 +68,28 @@ class FileTimes(oklog.Case):
         self.follow("-zone", "UTC")
         self.assertEqual(self.times("east", 1), [self.end_time + datetime.timedelta(seconds=1)])
 
+    def test_the_modification_time_shows_whether_the_day_or_the_month_comes_first(self):
+        year = self.end_time.year - 1
+        at = datetime.datetime(year, 1, 2, 10, tzinfo=datetime.timezone.utc)
+        rows = {"past": (["01/02"], at + 5 * HOUR, "01-02"), "hour": (["01/02"], at + 30 * 24 * HOUR, "02-01"),
+                "grown": (["01/02"] * 50000 + ["02/03"], at + 33 * 24 * HOUR, "01-02"),
+                "chance": (["01/02", "02/01"], at + 30 * 24 * HOUR, "01-02"),
+                "unclear": (["01/02"], at + 99 * 24 * HOUR, None)}
+        for name, (days, modified, wanted) in rows.items():
+            path = self.write(name + ".log", [f"{day}/{year} 10:00:00 {name}" for day in days])
+            os.utime(path, (modified.timestamp(),) * 2)
+            done = oklog.run("query", "-o", "csv", "-fields", "time,line", "-m", "1", "-files", path, env={"TZ": "UTC"})
+            self.assertEqual(done.stdout.decode().splitlines()[1].split(",")[0][5:10], wanted or "", name)
+
+    def test_a_date_with_the_month_first_is_read_on_any_day_of_the_year(self):
+        at = self.end_time.replace(microsecond=0) - HOUR / 2
+        self.write("a.log", [f"{at:%m/%d/%Y %T} followed"])
+        self.follow("-zone", "UTC")
+        self.assertEqual(self.times("followed", 1), [at])
+        path = self.write(".once.log", [f"{at:%m/%d/%Y %T} once"])
+        self.assertEqual(oklog.run("forward", "-time", "line", "-zone", "UTC", path, self.n.durable).returncode, 0)
+        self.assertEqual(self.times("once", 1), [at])
+
     def test_a_file_that_is_sent_once_is_dated_within_the_day_before_its_modification(self):
         wanted = [self.end_time - 20 * HOUR - datetime.timedelta(minutes=20), self.end_time]
         path = self.write("a.log", [f"{at:%T}.250 INFO once" for at in wanted])
