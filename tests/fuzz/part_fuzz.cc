@@ -95,6 +95,7 @@ void read_body(std::string_view body) {
       must((frames++ == 0) == ((*frame)->kind == api::part_kind::begun));
       read_summary((*frame)->bytes);
       read_unread((*frame)->bytes);
+      (void)api::parse_late_tally((*frame)->bytes);
       if ((*frame)->kind == api::part_kind::block) blocks.push_back((*frame)->bytes);
     }
   }

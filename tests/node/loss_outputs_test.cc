@@ -398,6 +398,16 @@ const loss_scenario alert_late_scenario("alert_lines_late", [] {
   return c.report();
 });
 
+const loss_scenario pattern_late_scenario("pattern_lines_late", [] {
+  output_cluster c;
+  c.send_lines("first", 1, 25h);
+  c.put("/documents/alert/odd", {{"question", "topic=web"}, {"new", "7d"}});
+  c.send_lines(c.secret, 3, 2h);
+  c.world.run_for(10s);
+  CHECK(c.only("pattern_lines_late").lines == 3);
+  return c.report();
+});
+
 const loss_scenario given_up_scenario("notification_given_up", [] {
   output_cluster c;
   c.put_alert({{"notify", json::array({"smtp://sink:25/ops@example.com"})},

@@ -268,6 +268,18 @@ TEST_CASE(
   CHECK(s->lines.empty());
 }
 
+TEST_CASE("K45: after a broken connection, a stream of records finds lines with older timestamps",
+          "[node][cluster]") {
+  some_nodes c({role::store, role::ingest});
+  const reading s = ask(c, 0, {}, true);
+  c.world.run_for(8min);
+  const auto written = static_cast<std::uint64_t>(unix_ms(c.client.env().clock.now() - 5min));
+  c.put_into_store(0, test::lines(written, 1, 3));
+  c.world.net().reset("node0", "node1");
+  c.world.run_for(30s);
+  CHECK(lines_in(s->lines) == 3);
+}
+
 TEST_CASE("records: unsupported parameters are refused both in a form and in a URL", "[node]") {
   some_nodes c(1);
   for (const char* wrong : {"count", "order=desc", "before=1", "after=2", "q=(&regex", "limit=0"}) {

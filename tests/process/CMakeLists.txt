@@ -22,7 +22,7 @@ set(full archive bench_real image manifests package
   copies fire_netns fleet_crowd former_id_expiry gossip_netns lost_node transfer_kill)
 set(long bucket_ceph bucket_minio chart kafka_kill kill_loop kubernetes_real rabbitmq_kill rotation_loop signon_proxy)
 # What waits for most of its time, for others to be missed or to try again: some of its tests run at once.
-set(waiting alerts bucket cluster_id erase_confirmation etcd gossip_netns kafka kafka_faults logql loki outputs partial_readers pod_role stream_faults transfer)
+set(waiting alerts bucket cluster_id erase_confirmation etcd gossip_netns kafka kafka_faults late_alerts logql loki outputs partial_readers pod_role stream_faults transfer)
 # Seconds, of the long ones: which ctest begins first.
 set(cost_lost_node 140)
 set(cost_fire_netns 115)

@@ -94,13 +94,14 @@ class told_people {
 
   // "a+ =web1" means that receiver a was notified that the alert for web1 is firing.
   std::vector<std::string> news;
+  int too_late = 0;  // The number of lines that the evaluator reported as too late.
   std::int64_t now_ = start;
   alert_evaluator& judge() { return *judge_; }
   bool lost() const { return lost_; }
 
  private:
   void feed(const line& l, bool stored = false) {
-    judge_->add({l.id(), l.value, "line " + l.value, stored}, now_);
+    if (judge_->add({l.id(), l.value, "line " + l.value, stored}, now_)) ++too_late;
   }
   void tell() {
     for (;;) {
@@ -172,7 +173,7 @@ TEST_CASE(
   p.come(48'000);
   p.come(47'500);
   CHECK(p.news.empty());
-  CHECK(p.judge().late() == 1);
+  CHECK(p.too_late == 2);
   p.come(48'500);  // This and the first line share a window until 58 s, which is 2 s ago.
   CHECK(p.news.empty());
   p.come(49'000);  // Two lines now share a window until 58.5 s.
@@ -188,6 +189,23 @@ TEST_CASE("alert: a line whose timestamp was rounded down to this minute fires a
   CHECK(p.news.empty());
   p.come(60'000);
   CHECK(p.news.size() == 2);
+}
+
+TEST_CASE("K48: lines that are read again do not increase an alert's count", "[standing]") {
+  alert_evaluator judge(rule_of(R"("more_than":0)"), start);
+  for (const bool stored : {false, true}) {
+    for (std::uint64_t i = 0; i < 1000; ++i) {
+      judge.add({line{start, start, "", i}.id(), "", "x", stored}, start);
+    }
+    CHECK(judge.count("", start) == 1000);
+  }
+}
+
+TEST_CASE("alert: a mute that was saved as FIELD=VALUE mutes that value", "[standing]") {
+  alert_rule rule = rule_of(R"("more_than":0,"by":"app")");
+  rule.mutes.push_back({"app=noisy", from_unix_ms(start + 1), ""});
+  CHECK(rule.is_muted("=noisy", start));
+  CHECK_FALSE(rule.is_muted("=shop", start));
 }
 
 TEST_CASE("alert: two lines with the same ID count as one match", "[standing]") {
