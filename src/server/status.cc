@@ -146,8 +146,10 @@ api::store_status status_reporter::store_now() const {
       taken_over_.a_second(of_.st->metrics().consumed_records.value(), env_.clock.boot());
   if (of_.repair != nullptr) {
     s.known_partitions = of_.repair->partitions();
-    s.under_replicated = of_.repair->under_replicated().size();
-    s.verifying = of_.repair->verifying();
+    if (!of_.repair->is_only_catching_up()) {
+      s.under_replicated = of_.repair->under_replicated().size();
+      s.verifying = of_.repair->verifying();
+    }
     if (s.under_replicated > 0) {
       s.oldest_under_replicated = begin_of(of_.repair->under_replicated().begin()->window);
     }

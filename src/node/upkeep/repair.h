@@ -63,6 +63,9 @@ class repairer {
   // Returns true if those partitions are only waiting to be verified after a store has started or
   // returned. This requires that all stores are up and that no replica is known to be missing.
   bool verifying() const { return recovering() && !lacks_replicas_; }
+  // Returns true if this store has verified that its records have enough replicas, and those
+  // partitions merely differ between stores because one of them has just missed some writes.
+  bool is_only_catching_up() const { return verifying() && proof_.doubtful().empty(); }
   // What only stores hold that are away: answers lack it, until one of them is back.
   const out_of_reach& unreachable() const { return out_of_reach_; }
 
