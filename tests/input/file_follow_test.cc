@@ -427,6 +427,16 @@ TEST_CASE("K53: a preallocated log keeps the lines that are written after a long
   CHECK(m.read() == strings{"1", "2", "half", "after a gap"});
 }
 
+TEST_CASE("files: the existing lines of a large file are skipped if reading starts at the end",
+          "[input]") {
+  std::string text;
+  for (int i = 0; i < 30'000; ++i) text += std::to_string(i) + "\n";
+  machine m({{.paths = {"/var/log/*.log"}, .start = file_start::end}}, text);
+  m.write("/var/log/a.log", "new\n");
+  m.pass(2min);
+  CHECK(m.read() == strings{"new"});
+}
+
 TEST_CASE("files: a compressed file is read past a long run of NUL bytes", "[input]") {
   machine m({all_logs});
   m.write("/var/log/a.log.1.gz", packed("1\n" + std::string(3'000'000, '\0') + "2\n"));
@@ -445,7 +455,7 @@ TEST_CASE("files: a position that version 0.6.0 saved after reserved space is mo
   saved.format = file_format::plain;
   saved.offset = 2;
   saved.note("1\n", 1);
-  saved.head = hash_of("1\n");
+  saved.head = hash_of("1\n" + nuls.substr(0, known_bytes - 2));
   saved.offset = 4 + nuls.size();
   saved.note(nuls, 2);
   read_order order;

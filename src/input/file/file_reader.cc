@@ -456,15 +456,18 @@ class reader {
   // it back to where the text ended, so that the lines that were written there are read.
   result<> undo_skip_of_reserved_space() {
     std::vector<file_note>& notes = state_.notes;
-    if (notes.back().before != hash_of(std::string(known_bytes, '\0')) || !head_fits()) return {};
+    if (notes.back().before != hash_of(std::string(known_bytes, '\0'))) return {};
     if (notes.size() > 1) {
       const file_note& previous = notes[notes.size() - 2];
       if (state_.offset - previous.offset >= line_bytes_max || !before_fits(previous)) return {};
+      // After a short text, the saved head includes reserved space that may have been filled since.
+      if (previous.offset > known_bytes && !head_fits()) return {};
       state_.offset = previous.offset;
       if (state_.head.bytes > previous.offset) state_.head = previous.before;
       notes.pop_back();
       went_back_ = true;
-    } else if (state_.offset == out_.facts.bytes) {  // The agent began to follow the file here.
+    } else if (state_.offset == out_.facts.bytes && head_fits()) {
+      // The agent began to follow the file at its end.
       TRY(move_to_end(*out_.opened->text, out_.facts.bytes, state_));
       went_back_ = true;
     }
