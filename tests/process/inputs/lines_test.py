@@ -60,7 +60,7 @@ class Lines(oklog.Case):
 
     def test_invalid_requests_are_rejected_with_a_reason(self):
         for args, stdin, said in (
-                (("?topic=a%20b",), b"x", "topic"), (("?ack=soon",), b"x", "fast or durable"),
+                (("?topic=a%20b",), b"x", "topic"), (("?ack=soon",), b"x", "fast, durable or replicated"),
                 (("?label.=x",), b"x", "label.NAME"),
                 (("-H", "Content-Encoding: br"), b"x", "gzip, deflate, zlib, zstd, snappy or lz4"),
                 ((), b"BZh91AY&SYxxxx", "bzip2"),
