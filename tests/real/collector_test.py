@@ -1,6 +1,8 @@
 """Tests the OpenTelemetry Collector over gRPC and HTTP, with the configuration from the manual."""
 import json
 import re
+import shutil
+import signal
 import subprocess
 import time
 import unittest
@@ -14,10 +16,12 @@ import sender_case
 
 QUEUE_REQUESTS = 1000  # This is the default size of the queue. The file receiver puts up to 100 lines into a request.
 OVERFLOW = 130_000
+KEY = "A" * 43 + "=\n"  # A cluster with access control needs a key.
 
 
 class Collector(sender_case.SenderCase):
     exporter: str
+    quick_retries = True  # This only saves time.
 
     def setUp(self) -> None:
         super().setUp()
@@ -31,14 +35,15 @@ class Collector(sender_case.SenderCase):
     def start(self, *configurations: str | dict[str, Any]) -> subprocess.Popen[bytes]:
         """Merges the configurations in order, and adds receivers for `self.file` and `self.receiver`."""
         host, port = oklog.place(self.metrics)
-        additions = {
-            "exporters": {self.exporter: {"retry_on_failure": {"initial_interval": "500ms"}}},  # This only saves time.
+        additions: dict[str, Any] = {
             "receivers": {"file_log": {"include": [str(self.file)], "start_at": "beginning"},
                           "otlp": {"protocols": {"http": {"endpoint": self.receiver}}}},
             "service": {
                 "pipelines": {"logs": {"receivers": ["file_log", "otlp"]}},
                 "telemetry": {"metrics": {"readers": [{"pull": {"exporter": {"prometheus": {"host": host, "port": port}}}}]},
                               "logs": {"sampling": {"enabled": False}, "disable_stacktrace": True}}}}
+        if self.quick_retries:
+            additions["exporters"] = {self.exporter: {"retry_on_failure": {"initial_interval": "500ms"}}}
         command = [str(collector_server.binary())]
         for i, configuration in enumerate((*configurations, additions)):
             path = self.folder / f"collector-{i}.yaml"
@@ -56,9 +61,9 @@ class Collector(sender_case.SenderCase):
             file.writelines(f"{prefix}number {n} {'x' * padding}\n" for n in range(self.sent, self.sent + count))
         self.sent += count
 
-    def post(self, signal: str, request: dict[str, Any]) -> None:
+    def post(self, kind: str, request: dict[str, Any]) -> None:
         urllib.request.urlopen(urllib.request.Request(
-            f"http://{self.receiver}/v1/{signal}", json.dumps(request).encode(), {"Content-Type": "application/json"}),
+            f"http://{self.receiver}/v1/{kind}", json.dumps(request).encode(), {"Content-Type": "application/json"}),
             timeout=oklog.PATIENCE).close()
 
     def post_lines(self, count: int, padding: int = 20) -> None:
@@ -175,6 +180,73 @@ class OverHttp(Shared.Scenarios):
         self.start(self.manual(), {"exporters": {self.exporter: {"compression": "zstd"}}})
         self.post_lines(100, padding=100_000)
         self.assert_all_arrive_once("with a high compression ratio")
+
+
+class ReplicatedOverGrpc(Collector):
+    """Sends to the first of three nodes with -ingest.min-ack replicated. The timeouts, retries and queue are the defaults."""
+
+    exporter = "otlp_grpc"
+    quick_retries = False
+    query_exit_codes = (0, 1, 3)  # Results are partial while a node is down.
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.assertEqual(self.n.stop(), 0)
+        self.nodes = [self.n]
+        shared = ["-ingest.min-ack", "replicated", "-cluster.keyring", self.private_file("keyring", KEY)]
+        seed = oklog.free_address()
+        self.n.flags += [*shared, "-cluster", seed]
+        for name in ("second", "third"):
+            (self.folder / name).mkdir()
+            addresses = ["-api", oklog.free_address(), "-cluster", oklog.free_address(), "-peer", seed]
+            self.nodes.append(self.node(*shared, "-access", str(self.access), *addresses, where=str(self.folder / name)))
+        for node in self.nodes:
+            node.start()
+        oklog.until(lambda: self.status().startswith("OK: All 3 nodes"), "the cluster to form")
+        exporter = {"endpoint": "http://" + self.address, "tls": {"insecure": True},
+                    "headers": {"Authorization": "Bearer ${env:OKLOG_TOKEN}"}}
+        self.start({"exporters": {self.exporter: exporter}, "service": {"pipelines": {"logs": {"exporters": [self.exporter]}}}})
+
+    def status(self) -> str:
+        return " ".join(oklog.run("status", "-store", self.n.api, env={"OKLOG_TOKEN": self.admin}).stdout.decode().split())
+
+    def write_until_delivering(self) -> None:
+        """Returns while most of the new lines are still waiting in the Collector or for their replicas."""
+        before = self.sent
+        self.write(5000)
+        oklog.until(lambda: self.metric("exporter_sent_log_records") > before, "an acknowledgement", sender_case.PATIENCE)
+
+    def assert_all_acknowledged_once(self, situation: str) -> None:
+        oklog.until(lambda: self.metric("exporter_sent_log_records") >= self.sent, "all acknowledgements", sender_case.PATIENCE)
+        self.assert_all_arrive_once(situation)
+
+    def test_no_lines_are_lost_or_doubled_while_nodes_are_down(self) -> None:
+        first, second, third = self.nodes
+        self.write_until_delivering()
+        third.process.send_signal(signal.SIGSTOP)  # Like a machine that has lost power, it does not refuse connections.
+        self.assert_all_acknowledged_once("with one node down")
+
+        third.kill()
+        self.write_until_delivering()
+        second.kill()
+        self.wait_for_output("only 1 store is up")
+        oklog.until(lambda: "told senders to retry" in self.status(), "the status to report the rejected pushes")
+        second.start()
+        third.start()
+        self.assert_all_acknowledged_once("after two nodes were down")
+
+        oklog.until(lambda: self.status().startswith("OK: All 3 nodes"), "the cluster to recover")
+        self.write_until_delivering()
+        first.kill()
+        for directory in ("ingest", "store"):
+            shutil.rmtree(self.folder / directory)
+        first.flags += ["-peer", second.addresses["cluster"]]
+        first.start()
+        self.assert_all_acknowledged_once("after the receiving node lost its disk")
+
+
+class ReplicatedOverHttp(ReplicatedOverGrpc):
+    exporter = "otlp_http"
 
 
 if __name__ == "__main__":

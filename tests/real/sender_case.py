@@ -57,6 +57,7 @@ class SenderCase(oklog.Case):
 
     extra_port = False  # Whether the sender uses the port of -ingest.otlp instead of the API port.
     tls = False
+    query_exit_codes: tuple[int, ...] = (0, 1)
 
     def setUp(self) -> None:
         super().setUp()
@@ -88,7 +89,7 @@ class SenderCase(oklog.Case):
     def numbers(self) -> list[int]:
         """Returns the numbers of the stored lines, in the order of a query's result."""
         done = self.n.query("number ", env={"OKLOG_TOKEN": self.admin})
-        self.assertIn(done.returncode, (0, 1), done.stderr)
+        self.assertIn(done.returncode, self.query_exit_codes, done.stderr)
         return [int(number) for number in re.findall(rb"\bnumber (\d+) ", done.stdout)]
 
     def tally(self) -> dict[str, int]:
