@@ -274,6 +274,27 @@ class Production(oklog.Case):
         self.assertEqual(limited, {self.ops.localize(f"{node}:7650") for node in NODES})
         self.assertIn(b"OklogNeedsAttention", self.get("ops", "9090", "/api/v1/rules", tls=False)[1])
 
+    def check_acknowledgements(self) -> None:
+        """Kills the node to which the agent is sending, and then a second one."""
+        def sessions(node: str) -> float:
+            metrics = self.ops.run(f"""curl -sS --cacert certs/ca.crt --oauth2-bearer "$(cat prometheus.token)" \
+                                       https://{node}:7650/metrics""")
+            return float(re.findall(r"^oklog_ingest_sessions (\S+)$", metrics, re.M)[0])
+
+        def count(node: str) -> int:
+            return int(self.ops.run(f"oklog query -store https://{node}:7650 -from 30d -c numbered 2>/dev/null || true"))
+
+        oklog.until(lambda: any(map(sessions, NODES)), "the agent's session")
+        survivor, second, first = sorted(NODES, key=sessions)
+        self.write_lines(10)
+        oklog.until(lambda: count(first) == self.written, "the node to receive the lines")
+        self.machines[first].services["oklog"].kill()
+        oklog.until(lambda: count(survivor) == self.written, "the lines to be on the remaining nodes")
+        self.machines[second].services["oklog"].kill()
+        push, = [body for body, _ in self.outputs if "/ingest/lines" in body]
+        push = re.search(r"curl .*?/ingest/lines", push, re.S)[0].replace("n1", survivor)
+        oklog.until(lambda: "only 1 store is up" in self.ops.run(push + " || true"), "pushes to be refused")
+
     def test_the_page_takes_an_open_node_to_a_production_cluster(self) -> None:
         self.start_open_node_and_agent()
         stop = threading.Event()
@@ -298,6 +319,7 @@ class Production(oklog.Case):
         self.check_prometheus()
         for node in NODES:
             self.check_refusals(node)
+        self.check_acknowledgements()
 
 
 if __name__ == "__main__":
