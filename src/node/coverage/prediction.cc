@@ -194,6 +194,11 @@ void explain_store_shortage(const accounting& who, std::vector<api::notice>& war
   // A node without a store has no roster, so it cannot tell whether a store is missing.
   if (shortage == warnings.end() || who.roster.counted().empty()) return;
   if (!down_stores(who).empty() || !who.roster.introduced()) return;
+  // The roster no longer counts a missing store once it holds no replicas.
+  const auto is_missing_store = [&who](const cluster::member& m) {
+    return has_store(m.data.role) && !in_service(m) && missed(who.roster, m.id);
+  };
+  if (std::ranges::any_of(who.members, is_missing_store)) return;
   api::notice::value_map values = shortage->values;
   const std::size_t stores = who.roster.counted().size();
   const bool has_enough = stores >= who.roster.factor();
