@@ -46,6 +46,11 @@ std::string_view port_of(std::string_view input, const sender_id& from) {
   return from.port.empty() ? input : from.port;
 }
 
+// Removes the number from a port's name, such as "oklog forward :7651".
+std::string_view protocol_of(std::string_view port) {
+  return port.substr(0, port.rfind(':'));
+}
+
 }  // namespace
 
 // The hash needs no salt, because a token has 160 random bits, and passwords are never hashed.
@@ -218,7 +223,11 @@ void known_senders::note_rejection(std::string_view input, const sender_id& from
     e.topic = host->topic;
     e.lasted = env_.clock.boot() - host->rejected_since;
     e.values.emplace("address", from.ip);
-    if (name.empty()) name = host->name;
+    // A sender that uses another protocol is probably another program on that machine.
+    const auto has_same_protocol = [&](const auto& used) {
+      return protocol_of(used.first) == protocol_of(port_of(input, from));
+    };
+    if (name.empty() && std::ranges::any_of(host->ports, has_same_protocol)) name = host->name;
     host->reported = true;
   }
   e.values.emplace("sender", name.empty() || name == from.ip ? from.ip : name + " at " + from.ip);

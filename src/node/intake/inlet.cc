@@ -428,7 +428,12 @@ kept_mark inlet::put(intake::delivery all, const push_source& by, promise as) {
   };
   report("timestamps_replaced", all.redated());
   report("timestamps_invalid", all.unusable_dates());
-  report("timestamps_doubtful", all.doubtful_dates());
+  if (all.doubtful_dates() > 0) {
+    // Many devices can share one name in the access file, so the address is needed too.
+    const std::string device = by.name.empty() ? by.ip : by.name + " at " + by.ip;
+    book().report("timestamps_doubtful", by.input, from, all.doubtful_dates(),
+                  {{"sender", device}});
+  }
   report("lines_split", all.split());
   for (batch& b : all.take_records()) add(std::move(b), mark);
   return mark;

@@ -65,6 +65,14 @@ class LockedOut(oklog.Case):
         self.assertEqual(list(losses), ["sender_rejected"])
         self.assertIn("web1 at 127.0.0.1 (oklog forward", losses["sender_rejected"]["text"])
 
+    def test_a_rejected_agent_is_not_named_after_a_shipper_on_the_same_machine(self) -> None:
+        self.start()
+        self.assertEqual(self.push(self.token), 200)
+        with open(self.private_file("lines", "tea\n"), "rb") as lines:
+            self.popen("forward", "-token.file", self.private_file("token", self.wrong_token), "tcp://" + self.n.durable,
+                       stdin=lines, stderr=subprocess.DEVNULL)
+        self.assertIn("from 127.0.0.1 (oklog forward", oklog.until(self.losses, "the rejection")["sender_rejected"]["text"])
+
     def test_every_failed_handshake_is_listed_once_on_every_port(self) -> None:
         self.start()
         events = 0
