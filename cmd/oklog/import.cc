@@ -34,6 +34,8 @@ result<import_words> sort_import_words(const std::vector<std::string>& words) {
     std::error_code unknown;
     if (std::filesystem::is_directory(word, unknown)) {
       out.directories.push_back(word);
+    } else if (unknown == std::errc::permission_denied && word.find('/') != word.npos) {
+      return fail(errc::invalid, excerpt(word) + ": " + unknown.message());
     } else if (word.find("://") == word.npos && word.find('/') != word.npos) {
       return fail(errc::invalid, excerpt(word) + ": there is no such directory");
     } else {
