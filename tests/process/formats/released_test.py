@@ -252,8 +252,9 @@ class Archive(Case):
             objects = server.keys("/hours/")
             asked = (*released.EVERYTHING, "-to", facts["until"])
             for _ in ("as it was", "after a restart"):
-                oklog.until(lambda: node.query(*asked).returncode == 0, "a listing of the bucket")
-                self.assertEqual(records(node.lines(*asked)), answer)
+                # A listing is valid for only two seconds here, so a second query could be partial again.
+                complete = oklog.until(lambda: (done := node.query(*asked)).returncode == 0 and done, "a listing of the bucket")
+                self.assertEqual(records(complete.stdout), answer)
                 self.assertEqual(released_archive.facts(where, node, facts["until"]), facts)
                 self.assertEqual(node.stop(), 0)
                 node.start()
