@@ -70,13 +70,13 @@ TEST_CASE("K50: a push that was written just before a store failed is stored onc
           "[node]") {
   whole_nodes nodes(2);
   start_cluster(nodes);
-  nodes.kill(1);
+  nodes.cut({0}, {1});
   CHECK(nodes.post(0, "/ingest/lines", "needle\n") == 503);
   CHECK(nodes.metric(0, "oklog_ingest_writer_records_written_total") == "1");
   nodes.world.run_for(30s);
   CHECK(nodes.post(0, "/ingest/lines", "needle\n") == 503);
 
-  REQUIRE(nodes.start(1));
+  nodes.world.net().heal();
   REQUIRE(nodes.all_see(2));
   nodes.world.run_for(20s);
   CHECK(nodes.post(0, "/ingest/lines", "needle\n") == 200);

@@ -24,9 +24,9 @@ class late_line_nodes : public whole_nodes {
     REQUIRE(world.run(api::write_document(http::client(client_env()), url(), {"alert", name}, text,
                                           document::version())));
   }
-  void send_aged(std::size_t to, duration age, const std::string& text) {
+  void send_aged(std::size_t to, duration age, const std::string& text, unsigned status = 200) {
     const std::string line = format_rfc3339(client_env().clock.now() - age) + " " + text + "\n";
-    REQUIRE(post(to, "/ingest/lines?time=line", line) == 200);
+    REQUIRE(post(to, "/ingest/lines?time=line", line) == status);
   }
   void disconnect() {
     cut({0}, {1});
@@ -97,8 +97,9 @@ TEST_CASE("K48: a rule finds the late lines that arrived while an ingester was u
   c.add_rule("short", R"({"question":"q=boom","by":"app","over":"9m","more_than":0})");
   c.world.run_for(20s);
   c.disconnect();
-  c.send_aged(1, 5min, "boom app=a");
-  c.send_aged(1, 30min, "boom app=b");
+  // An old line is written, but it is not acknowledged until the store knows of it (rule K27).
+  c.send_aged(1, 5min, "boom app=a", 503);
+  c.send_aged(1, 30min, "boom app=b", 503);
   c.world.run_for(outage);
   CHECK(c.firing("oom") == 0);
   c.world.net().heal();
