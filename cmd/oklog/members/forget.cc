@@ -77,8 +77,7 @@ std::string outcome_text(const std::optional<loss_risk>& risk, const std::string
       command + "`.\n";
   if (!risk) {
     return "The node is forgotten, but oklog could not determine whether it held lines that no "
-           "other "
-           "node has. If `oklog status` keeps reporting it as missing, run `" +
+           "other node has. If `oklog status` keeps reporting it as missing, run `" +
            command + "`.\n";
   }
   if (risk->only_replica) {
@@ -93,14 +92,12 @@ std::string outcome_text(const std::optional<loss_risk>& risk, const std::string
   }
   if (risk->too_few_stores) {
     return "The node is forgotten, and other stores have its lines. Too few stores remain to "
-           "replace its "
-           "replicas, so add a store. Alternatively, restart all stores with a smaller "
+           "replace its replicas, so add a store. Alternatively, restart all stores with a smaller "
            "-store.segment-replication-factor, then run `" +
            command + "`.\n";
   }
   return "The node is forgotten, and no further step is needed. If it still held any replicas, the "
-         "other "
-         "stores replace them. `oklog status` shows the progress.\n";
+         "other stores replace them. `oklog status` shows the progress.\n";
 }
 
 env::awaitable<int> give_up(env::environment env, std::string base, std::string text) {
