@@ -171,7 +171,7 @@ namespace {
 // Runs a context writer as a coordinating node does, with one list of blocks for each source.
 std::string fetched_contexts(const query& q, const std::vector<row>& rows,
                              const std::vector<std::vector<block_ref>>& sources,
-                             std::size_t blocks_max) {
+                             std::size_t blocks_max, std::size_t* rounds_used = nullptr) {
   fetched_neighbours near;
   context_writer writer(q, near);
   for (const row& r : matching(q, rows)) writer.add(r.view());
@@ -183,6 +183,7 @@ std::string fetched_contexts(const query& q, const std::vector<row>& rows,
       out += piece;
       if (!more) break;
     }
+    if (rounds_used != nullptr) *rounds_used = rounds;
     if (!writer.waits()) return out;
     const std::vector<neighbour_ask> asks = writer.asks(40);
     near.begin_round(asks);
@@ -313,6 +314,22 @@ TEST_CASE("K44: a queue whose blocks all have late lines does not hide other sou
   }
   const query q = make_query({{"q", "hit"}, {"after", "1"}, {"format", "raw"}});
   CHECK(local_contexts(q, w, context_blocks_max) == "hit\nafter\n");
+}
+
+TEST_CASE("context: streams that have ended do not each need a round of requests", "[store]") {
+  constexpr std::size_t streams = 200;
+  world w;
+  for (std::uint64_t stream = 1; stream <= streams; ++stream) {
+    const std::uint64_t ms = 1000 + 10 * stream;
+    const std::vector<row> rows{{ulid::make(ms, stream, 1), "t", "hit"},
+                                {ulid::make(ms, stream, 2), "t", "last"}};
+    w.rows.insert(w.rows.end(), rows.begin(), rows.end());
+    w.blocks.push_back(memory_block(rows));
+  }
+  const query q = make_query({{"q", "hit"}, {"before", "1"}, {"after", "1"}});
+  std::size_t rounds = 0;
+  CHECK(fetched_contexts(q, w.rows, {w.blocks}, 8, &rounds) == expected_contexts(q, w));
+  CHECK(rounds <= streams / 10);
 }
 
 TEST_CASE("K44: the neighbours of a later match do not bridge the place where a source stopped",

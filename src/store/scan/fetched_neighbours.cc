@@ -10,6 +10,8 @@ namespace {
 
 constexpr std::size_t batch_bytes = 1024 * 1024;
 constexpr auto reach_ms = static_cast<std::uint64_t>(context_reach.count());
+// A source that has stopped is asked again only if it may then look at least an eighth further.
+constexpr std::uint64_t further_look_divisor = 8;
 
 }  // namespace
 
@@ -107,6 +109,12 @@ std::optional<record_place> fetched_neighbours::next(const neighbourhood& of, co
     return record_place{at->first};
   }
   waits_ = known->high.ms() < std::min(id.ms() + reach_ms, ulid::ms_max);
+  // If a source stopped far beyond `id`, a request that begins at `id` would see little more. Each
+  // stream that has ended would otherwise cost a round of its own.
+  const bool stopped_far_ahead =
+      known->origin <= id && !records.contains(known->high) &&
+      (id.ms() - known->origin.ms()) * further_look_divisor < known->high.ms() - known->origin.ms();
+  if (stopped_far_ahead) give_up_if_stopped(of, known->origin, context_side::after);
   return std::nullopt;
 }
 
