@@ -31,3 +31,14 @@ TEST_CASE("given records: K1: two records of one id are two", "[node]") {
   CHECK(given.add(id, "y"));
   CHECK_FALSE(given.add(id, "x"));
 }
+
+TEST_CASE("K46: short, similar lines with consecutive IDs are not mistaken for duplicates",
+          "[node]") {
+  const std::uint64_t first = GENERATE(0, 10'000, 10'000'000, 1'000'000'000'000);
+  node::given_records given(1'000'000);
+  std::uint64_t mistaken = 0;
+  for (std::uint64_t i = 0; i < 2000; ++i) {
+    if (!given.add(ulid::make(1, 1, i + 1), std::to_string(first + i))) ++mistaken;
+  }
+  CHECK(mistaken == 0);
+}

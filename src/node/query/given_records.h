@@ -7,6 +7,7 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string_view>
@@ -27,7 +28,7 @@ class given_records {
 
   // Returns false if the record is already known.
   bool add(const ulid& id, std::string_view text) {
-    const std::uint64_t hash = xxh3_64(text, id.hi * 0x9e3779b97f4a7c15 + id.lo);
+    const std::uint64_t hash = hash_record(id, text);
     const auto has_record = [&](const group& g) {
       return g.min <= id && id <= g.max && std::ranges::binary_search(g.hashes, hash);
     };
@@ -51,6 +52,13 @@ class given_records {
     ulid max;
     std::vector<std::uint64_t> hashes;  // These are sorted.
   };
+
+  // The ID must not be the seed. XXH3 combines a short text with its seed by little more than an
+  // XOR, so lines such as "100" and "101" with consecutive IDs would often have the same hash.
+  static std::uint64_t hash_record(const ulid& id, std::string_view text) {
+    const std::array<std::uint64_t, 3> parts{id.hi, id.lo, xxh3_64(text)};
+    return xxh3_64({reinterpret_cast<const char*>(parts.data()), sizeof parts});
+  }
 
   void close_group() {
     std::vector<std::uint64_t> hashes(newest_.begin(), newest_.end());
