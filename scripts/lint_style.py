@@ -35,7 +35,7 @@ SEARCHES_OF_OTHER_TEXT = {  # The text comes from another program, from a librar
     "src/input/amqp/amqp_connection.cc": 1,
     "src/input/etcd/etcd_gateway.cc": 2,
     "src/input/kafka/kafka_failure.cc": 2,
-    "src/input/yaml_mistakes.cc": 2,
+    "src/query/yaml/yaml_mistakes.cc": 2,
     "src/node/disk/disk_watch.cc": 1,
     "src/output/confirmed_file.cc": 1,
     "src/server/denied_files.cc": 1,

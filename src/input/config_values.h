@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "input/yaml.h"
 #include "oklog/base/result.h"
+#include "oklog/query/yaml/yaml.h"
 #include "oklog/record/labels.h"
 
 namespace oklog::input {

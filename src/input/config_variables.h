@@ -3,8 +3,8 @@
 
 #include <string_view>
 
-#include "input/yaml.h"
 #include "oklog/input/config.h"
+#include "oklog/query/yaml/yaml.h"
 
 namespace oklog::input {
 

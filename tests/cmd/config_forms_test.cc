@@ -3,7 +3,7 @@
 #include <random>
 
 #include "cmd/oklog/config/files.h"
-#include "input/yaml.h"
+#include "oklog/query/yaml/yaml.h"
 
 using namespace oklog;
 
@@ -25,10 +25,10 @@ TEST_CASE("config: any text survives a round trip through YAML") {
     all["alerts"] = ordered_json::array({object, object});
     const std::string yaml = cmd::config_yaml(all);
     INFO(yaml);
-    const auto documents = input::load_yaml_strictly(yaml);
+    const auto documents = load_yaml_strictly(yaml);
     REQUIRE(documents);
     REQUIRE(documents->at(0)["alerts"].items.size() == 2);
-    for (const input::yaml_node& read : documents->at(0)["alerts"].items) {
+    for (const yaml_node& read : documents->at(0)["alerts"].items) {
       REQUIRE(read["one"].text == text);
       REQUIRE(read["many"].items.at(1).text == text);
       REQUIRE(read["last"].text == text);

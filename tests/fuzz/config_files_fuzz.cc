@@ -1,8 +1,8 @@
 // Fuzzes the YAML loader and its readers, and the conversion of files to the cluster's documents.
 #include "cmd/oklog/config/files.h"
-#include "input/yaml.h"
 #include "oklog/base/assert.h"
 #include "oklog/input/config.h"
+#include "oklog/query/yaml/yaml.h"
 #include "testing/sim/disk.h"
 
 namespace {
@@ -27,7 +27,7 @@ void check_message(const std::string& message) {
 }
 
 void check_loader(const std::string& text) {
-  const auto file = input::load_yaml(text);
+  const auto file = load_yaml(text);
   for (const std::string& message : file ? file->mistakes : std::vector{file.error().what}) {
     ASSERT(message.starts_with("line "), "the message has a line number");
   }

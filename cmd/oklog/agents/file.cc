@@ -13,8 +13,6 @@
 namespace oklog::cmd {
 namespace {
 
-using input::yaml_node;
-
 constexpr int nesting_max = 20;
 // These keys control the rollout to agents, and are not settings of the input itself.
 constexpr std::string_view about_agents[] = {"tags",   "hosts",    "except", "percent",
@@ -197,7 +195,7 @@ result<typed_input> read_typed_input(const yaml_node& node) {
 }
 
 result<std::vector<typed_input>> read_typed_inputs(std::string_view text) {
-  TRY_LET(const std::vector<yaml_node> documents, input::load_yaml_strictly(std::string(text)));
+  TRY_LET(const std::vector<yaml_node> documents, load_yaml_strictly(std::string(text)));
   std::vector<typed_input> all;
   for (const yaml_node& one : documents) {
     TRY(read_all_of(one, all));

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "features/fleet/input_document.h"
-#include "input/yaml.h"
+#include "oklog/query/yaml/yaml.h"
 
 namespace oklog::cmd {
 
@@ -25,6 +25,6 @@ struct typed_input {
 // failure, returns errc::invalid with the line, the key and the expected value.
 result<std::vector<typed_input>> read_typed_inputs(std::string_view text);
 // Reads one input. It fails like read_typed_inputs().
-result<typed_input> read_typed_input(const input::yaml_node& node);
+result<typed_input> read_typed_input(const yaml_node& node);
 
 }  // namespace oklog::cmd

@@ -10,7 +10,6 @@
 #include "cmd/oklog/agents/file.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/spelling.h"
-#include "input/yaml.h"
 #include "oklog/api/hashed_files_api.h"
 #include "oklog/api/list_api.h"
 #include "oklog/base/ascii.h"
@@ -19,11 +18,10 @@
 #include "oklog/base/utf8.h"
 #include "oklog/query/list_file.h"
 #include "oklog/query/terminal.h"
+#include "oklog/query/yaml/yaml.h"
 
 namespace oklog::cmd {
 namespace {
-
-using input::yaml_node;
 
 constexpr std::size_t yaml_bytes_max = std::size_t{32} << 20;
 constexpr int yaml_folder_depth_max = 8;
@@ -62,7 +60,7 @@ result<> check_not_state(const yaml_node& object) {
 
 result<std::string> yaml_text(const yaml_node& key, const yaml_node& value) {
   const std::string name = excerpt(key.text);
-  if (value.is_null()) return yaml_mistake(key, name + ": " + input::yaml_value_missing);
+  if (value.is_null()) return yaml_mistake(key, name + ": " + yaml_value_missing);
   if (!value.is_scalar()) {
     return yaml_mistake(key, name +
                                  ": expected a single value. Put it in quotes if it contains "
@@ -83,7 +81,7 @@ class config_reader {
       : fs_(fs), file_(std::move(file)), into_(into) {}
 
   void read(std::string bytes) {
-    const auto documents = input::load_yaml_strictly(std::move(bytes));
+    const auto documents = load_yaml_strictly(std::move(bytes));
     if (!documents) return note(documents.error());
     for (const yaml_node& document : *documents) note(read_sections(document));
   }
@@ -373,7 +371,7 @@ std::string yaml_double_quoted(const std::string& text) {
   YAML::Emitter escaped;
   escaped << YAML::DoubleQuoted << text;
   std::string out = escaped.c_str();
-  if (input::load_yaml_strictly(out)) return out;
+  if (load_yaml_strictly(out)) return out;
   // Escapes such as \b would be mistaken for a regular expression or a Windows path.
   constexpr const char* codes[] = {"x08", "x09", "x0a", "x0c", "x0d"};
   for (std::size_t at = out.find('\\'); at != out.npos; at = out.find('\\', at + 2)) {

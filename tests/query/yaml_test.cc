@@ -1,11 +1,11 @@
 // Tests the YAML loader that nodes, agents and commands share.
-#include "input/yaml.h"
+#include "oklog/query/yaml/yaml.h"
 
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <random>
 
-namespace oklog::input {
+namespace oklog {
 namespace {
 
 using namespace std::string_literals;
@@ -71,7 +71,7 @@ struct random_rules {
 
 }  // namespace
 
-TEST_CASE("yaml: a mistake is reported with its line number and its cause", "[input]") {
+TEST_CASE("yaml: a mistake is reported with its line number and its cause", "[query]") {
   const auto [text, start] = GENERATE(table<std::string, std::string>({
       {"a: 1\nq: \"out\nb: 2\n", "line 2: q: the quote"},
       {"a: 1\nq: 'out\nb: 2", "line 2: q: the quote"},
@@ -117,7 +117,7 @@ TEST_CASE("yaml: a mistake is reported with its line number and its cause", "[in
   CHECK_THAT(yaml_complaint(text), Catch::StartsWith(start));
 }
 
-TEST_CASE("yaml: a program may wrap a quoted value in brackets before any word", "[input]") {
+TEST_CASE("yaml: a program may wrap a quoted value in brackets before any word", "[query]") {
   const std::string start =
       "mask: [a, 'login failed for the customer account with the one-time password or";
   for (const char* rest : {"\n    code: 1']\n", "\n    {code: 1']\n", "\n\n    code: 1']\n"}) {
@@ -126,7 +126,7 @@ TEST_CASE("yaml: a program may wrap a quoted value in brackets before any word",
   CHECK_THAT(yaml_complaint(start + ",\n    code: 'x']\n"), Catch::Contains("is not closed"));
 }
 
-TEST_CASE("yaml: a syntax error suggests quotes, or names the bracket that is open", "[input]") {
+TEST_CASE("yaml: a syntax error suggests quotes, or names the bracket that is open", "[query]") {
   for (const char* value : {"*.log", "[*.log]", "@here", "%d", "[ERROR] disk", "> 5", "& b"}) {
     CHECK_THAT(yaml_complaint("a: 1\nq: "s + value + "\n"),
                Catch::StartsWith("line 2: ") && Catch::Contains("must be in quotes"));
@@ -134,7 +134,7 @@ TEST_CASE("yaml: a syntax error suggests quotes, or names the bracket that is op
   CHECK_THAT(yaml_complaint("a: [b,\n\n\n"), Catch::Contains("the bracket on line 1"));
 }
 
-TEST_CASE("yaml: valid files that resemble mistakes keep their meaning", "[input]") {
+TEST_CASE("yaml: valid files that resemble mistakes keep their meaning", "[query]") {
   const std::string long_line(80, 'x');
   const auto [text, same] = GENERATE_COPY(table<std::string, std::string>({
       {"q: 'a\n  b: c'\n", "q: 'a b: c'"},
@@ -156,13 +156,13 @@ TEST_CASE("yaml: valid files that resemble mistakes keep their meaning", "[input
 }
 
 TEST_CASE("yaml: a map's own keys override merged ones, and earlier maps override later ones",
-          "[input]") {
+          "[query]") {
   CHECK(yaml_meaning("- &a {x: 1, y: 1}\n- &b {<<: *a, x: 2, z: 2}\n- {w: 3, <<: [*a, *b], y: 3}\n"
                      "- {'<<': a}\n") ==
         yaml_meaning("[{x: 1, y: 1}, {y: 1, x: 2, z: 2}, {w: 3, x: 1, z: 2, y: 3}, {\"<<\": a}]"));
 }
 
-TEST_CASE("yaml: a file with a mistake can still be loaded as yaml-cpp reads it", "[input]") {
+TEST_CASE("yaml: a file with a mistake can still be loaded as yaml-cpp reads it", "[query]") {
   const auto file = load_yaml("a: !b c\nq: \"out\nd: 1\n");
   REQUIRE(file);
   CHECK(file->mistakes.size() == 2);
@@ -170,7 +170,7 @@ TEST_CASE("yaml: a file with a mistake can still be loaded as yaml-cpp reads it"
   CHECK(file->documents.at(0)["q"].text == "out d: 1 ");
 }
 
-TEST_CASE("yaml: files that would need too much memory or stack are refused", "[input]") {
+TEST_CASE("yaml: files that would need too much memory or stack are refused", "[query]") {
   std::string doubling = "- &a [x, x]\n";
   std::string deepening = doubling;
   for (char name = 'b'; name <= 'z'; ++name) {
@@ -185,7 +185,7 @@ TEST_CASE("yaml: files that would need too much memory or stack are refused", "[
   CHECK_THAT(yaml_complaint(yaml_repeated("[", 1'100'000)), Catch::Contains("too many values"));
 }
 
-TEST_CASE("yaml: random files equal their JSON form, and any missing quote is found", "[input]") {
+TEST_CASE("yaml: random files equal their JSON form, and any missing quote is found", "[query]") {
   std::mt19937 random(GENERATE(1U, 2U, 3U));
   for (int round = 0; round < 200; ++round) {
     const random_rules rules(random);
@@ -203,4 +203,4 @@ TEST_CASE("yaml: random files equal their JSON form, and any missing quote is fo
   }
 }
 
-}  // namespace oklog::input
+}  // namespace oklog

@@ -1,4 +1,4 @@
-#include "input/yaml.h"
+#include "oklog/query/yaml/yaml.h"
 
 #include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/yaml.h>
@@ -10,13 +10,13 @@
 #include <span>
 #include <utility>
 
-#include "input/yaml_mistakes.h"
 #include "oklog/base/json.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf16.h"
 #include "oklog/query/terminal.h"
+#include "query/yaml/yaml_mistakes.h"
 
-namespace oklog::input {
+namespace oklog {
 namespace {
 
 constexpr std::size_t yaml_mistakes_max = 20;
@@ -352,4 +352,4 @@ std::string yaml_identity(const yaml_node& node) {
   return out + ")";
 }
 
-}  // namespace oklog::input
+}  // namespace oklog

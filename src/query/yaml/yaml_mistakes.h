@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-namespace oklog::input {
+namespace oklog {
 
 struct yaml_finding {
   std::size_t at = 0;  // The offset in the file.
@@ -29,4 +29,4 @@ std::optional<yaml_finding> check_yaml_characters(std::string_view file);
 // its position is often on the line after the mistake.
 yaml_finding explain_yaml_error(std::string_view file, std::size_t at, const std::string& why);
 
-}  // namespace oklog::input
+}  // namespace oklog

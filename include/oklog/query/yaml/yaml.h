@@ -9,7 +9,7 @@
 
 #include "oklog/base/result.h"
 
-namespace oklog::input {
+namespace oklog {
 
 struct yaml_entry;
 
@@ -58,4 +58,4 @@ std::string yaml_identity(const yaml_node& node);
 inline constexpr const char* yaml_value_missing =
     "the value is missing. If it is null or ~, or begins with #, put it in quotes";
 
-}  // namespace oklog::input
+}  // namespace oklog

@@ -1,4 +1,4 @@
-#include "input/yaml_mistakes.h"
+#include "query/yaml/yaml_mistakes.h"
 
 #include <yaml-cpp/exceptions.h>
 
@@ -7,7 +7,7 @@
 #include "oklog/base/text.h"
 #include "oklog/query/terminal.h"
 
-namespace oklog::input {
+namespace oklog {
 namespace {
 
 // Programs that write YAML wrap long values, but only on lines that are at least this long.
@@ -232,4 +232,4 @@ yaml_finding explain_yaml_error(std::string_view file, std::size_t at, const std
   return {at, said + "; check the indentation, colons and quotes on this line and the one before"};
 }
 
-}  // namespace oklog::input
+}  // namespace oklog
