@@ -233,6 +233,7 @@ parameters parameters_for(const query& q, bool hide) {
     params.emplace_back(cased ? "cased" : parameter_for(name, hide), conditions[i]);
   }
   for (const std::string& pattern : q.extracted.patterns()) params.emplace_back("extract", pattern);
+  if (!q.format_name.empty()) params.emplace_back(format_parameter, q.format_name);
   if (q.needs_labels()) params.emplace_back("labels", "1");
   if (q.bare) params.emplace_back("bare", "1");
   for (const std::string& pattern : q.patterns) params.emplace_back("q", pattern);
@@ -252,6 +253,11 @@ parameters parameters_for(const query& q, bool hide) {
   const bool known = q.where.empty() && q.conditions() == 0;  // to any node
   if (q.limit != no_limit && known) params.emplace_back("limit", std::to_string(q.limit));
   return params;
+}
+
+// An unknown name selects no format.
+format_choice choice_for(std::string_view name, const format_set& formats) {
+  return name.empty() ? format_choice(formats) : format_choice::forced(formats.find(name));
 }
 
 result<query> read_query(const parameters& params, wall_time now, list_ptr list,
@@ -284,7 +290,8 @@ result<query> read_query(const parameters& params, wall_time now, list_ptr list,
   q.disks_only = first_of(params, "bucket") && !flag(params, "bucket");
   auto extracted = extraction::make(all_of(params, "extract"), q.ignore_case);
   if (!extracted) return with_context("parsing 'extract'", extracted.error());
-  q.extracted = std::move(*extracted);
+  q.format_name = first_of(params, format_parameter).value_or("");
+  q.extracted = extracted->with_formats(choice_for(q.format_name, {}));
   TRY(parse_conditions(params, ignore_escapes, q));
   if (const auto names = first_of(params, "fields")) {
     auto fields = parse_cell_names(*names);
@@ -308,6 +315,43 @@ result<query> read_query(const parameters& params, wall_time now, list_ptr list,
 bool query::wants_topic(std::string_view topic) const {
   const bool named = topics.empty() || std::binary_search(topics.begin(), topics.end(), topic);
   return named && !(without_audit && topic == audit_topic) && where.wants_topic(topic);
+}
+
+bool query::lacks_format() const {
+  return !format_name.empty() && format_name != no_format && !extracted.formats().forced_format();
+}
+
+result<> bind_formats(query& q, const format_set& formats) {
+  const format_choice& before = q.extracted.formats();
+  if (q.format_name.empty()) {
+    if (std::ranges::equal(before.known().custom(), formats.custom())) return {};
+  } else {
+    if (q.format_name == no_format) return {};
+    TRY_LET(const format_ptr named, formats.require(q.format_name));
+    if (named == before.forced_format()) return {};
+  }
+  extraction extracted = q.extracted.with_formats(choice_for(q.format_name, formats));
+  TRY_LET(where_clause where, where_clause::make(q.where.texts(), q.ignore_case, extracted));
+  if (const search_filter* const search = q.where.search()) {
+    TRY_LET(auto filter, search->with_fields(extracted));
+    TRY(where.set_search(std::move(filter)));
+  }
+  q.extracted = std::move(extracted);
+  q.where = std::move(where);
+  return {};
+}
+
+result<query> parse_query_like(const query& original, const parameters& params, list_ptr list) {
+  TRY_LET(query q, parse_query(params, wall_time(), std::move(list)));
+  const format_choice& choice = original.extracted.formats();
+  const format_ptr& forced = choice.forced_format();
+  if (!forced || is_builtin_format(forced->name())) {
+    TRY(bind_formats(q, choice.known()));
+  } else {
+    TRY_LET(const format_set only, format_set::make({forced}));
+    TRY(bind_formats(q, only));
+  }
+  return q;
 }
 
 result<query> parse_query(const parameters& params, wall_time now, list_ptr list) {

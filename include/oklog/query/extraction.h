@@ -1,6 +1,7 @@
 // Fields that a query defines with a regex, as in `extract=took (?P<ms>\d+)ms`. Each named group
 // becomes a field whose value comes from the first match in the line. An extracted field hides any
-// label or field with the same name. Immutable and thread-safe.
+// label or field with the same name. An `extraction` also holds the query's choice of log formats,
+// which define further fields. Immutable and thread-safe.
 #pragma once
 
 #include <memory>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "oklog/base/result.h"
+#include "oklog/query/formats/format_set.h"
 
 namespace re2 {
 class RE2;
@@ -38,7 +40,7 @@ class extracted_field {
 
 class extraction {
  public:
-  extraction() = default;  // Defines no fields.
+  extraction() = default;  // Defines only the fields of the built-in formats.
   // Fails with `invalid` if a regex does not compile or has no named group, or if a name repeats.
   static result<extraction> make(const std::vector<std::string>& patterns, bool ignore_case);
 
@@ -47,11 +49,15 @@ class extraction {
   // Returns null if no regex defines the name.
   std::shared_ptr<const extracted_field> find(std::string_view name) const;
 
+  const format_choice& formats() const { return formats_; }
+  extraction with_formats(format_choice formats) const;
+
  private:
   result<> add(const std::string& pattern, bool ignore_case);
 
   std::vector<std::string> patterns_;
   std::vector<std::shared_ptr<const extracted_field>> fields_;
+  format_choice formats_;
 };
 
 }  // namespace oklog

@@ -62,6 +62,9 @@ struct query {
   std::vector<std::string> topics;         // sorted, each once; empty: all
   where_clause where;                      // and of these labels and topics
   extraction extracted;                    // fields that the question defines
+  // The value of `log_format`, which is the name of a format or `no_format`. If it is empty, the
+  // label of each stream decides. The resulting choice is `extracted.formats()`.
+  std::string format_name;
   // A hint: lines that tell nothing about these shapes may be left out. Usually null.
   std::shared_ptr<const sought_shapes> sought;
   // Records that no answer may have (rule E5). It is no parameter: each node sets its own list
@@ -91,6 +94,9 @@ struct query {
   std::size_t conditions() const {
     return also.size() + without.size() + where.asking_text() + (list ? 1 : 0);
   }
+  // Returns true if `format_name` is not a built-in format, and bind_formats() has not found it.
+  // Such a query can be validated, saved and sent to a node, but a scan refuses it.
+  bool lacks_format() const;
   bool wants_topic(std::string_view topic) const;
   bool asks_topics() const { return !topics.empty() || where.asks_topics(); }
   // Whether each record comes with its labels.
@@ -122,7 +128,15 @@ using parameters = std::vector<std::pair<std::string, std::string>>;
 // list: the name of `list`, which the caller has looked up. Without that it is an error.
 result<query> parse_query(const parameters& params, wall_time now,
                           std::shared_ptr<const entry_list> list = nullptr);
-// The same, but all texts of a search become patterns, even those that JSON may escape. It is not
+// A parsed query knows only the built-in log formats. This function adds the custom ones, and looks
+// up `format_name`. Call it before making groupings or field names from `q.extracted`. It may be
+// called again with other formats. If the name is unknown, it fails with `invalid` and a suggestion,
+// and leaves the query unchanged.
+result<> bind_formats(query& q, const format_set& formats);
+// Parses a variation of `original`, such as its edited to_parameters(), with the same formats.
+result<query> parse_query_like(const query& original, const parameters& params,
+                               std::shared_ptr<const entry_list> list = nullptr);
+// Like parse_query(), but all texts of a search become patterns, even those that JSON may escape. It is not
 // for searching: saved progress is named after this form, which must never change.
 result<query> parse_query_for_name(const parameters& params);
 // What another node must be told to find the same records: all but how they are shown, counted and
@@ -141,6 +155,9 @@ result<ulid> parse_to(std::string_view text, wall_time now);
 // What an older node would have overlooked in the question, for the head of an answer (rule K32):
 // X-Oklog-Where, X-Oklog-Conditions and X-Oklog-Extract, how many were given, X-Oklog-Labels,
 // X-Oklog-Search, X-Oklog-List and X-Oklog-Bare.
+// The parameter for query::format_name, and its echo. The parameter `format` selects the output.
+inline constexpr std::string_view format_parameter = "log_format";
+inline constexpr std::string_view format_header = "X-Oklog-Log-Format";
 inline constexpr std::string_view bare_header = "X-Oklog-Bare";
 inline constexpr std::string_view list_header = "X-Oklog-List";
 inline constexpr std::string_view search_header = "X-Oklog-Search";

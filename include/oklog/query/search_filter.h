@@ -29,6 +29,8 @@ class search_filter {
   static result<std::shared_ptr<const search_filter>> make(const search_term& search,
                                                            const search_setting& setting,
                                                            const extraction& extracted = {});
+  // Returns the same search with other definitions of its fields.
+  result<std::shared_ptr<const search_filter>> with_fields(const extraction& extracted) const;
 
   const std::string& text() const { return text_; }  // canonical
   bool exact_case() const { return exact_case_; }
@@ -65,6 +67,7 @@ class search_filter {
   using word_choice = std::optional<std::vector<std::string>>;
   word_choice words_of(const search_node& node, const search_state& known) const;
 
+  search_term search_;
   std::string text_;
   bool exact_case_ = false;
   bool ignore_case_ = false;

@@ -62,6 +62,12 @@ result<> extraction::add(const std::string& pattern, bool ignore_case) {
   return {};
 }
 
+extraction extraction::with_formats(format_choice formats) const {
+  extraction changed = *this;
+  changed.formats_ = std::move(formats);
+  return changed;
+}
+
 std::shared_ptr<const extracted_field> extraction::find(std::string_view name) const {
   for (const auto& field : fields_) {
     if (field->name() == name) return field;

@@ -239,10 +239,16 @@ result<std::shared_ptr<const search_filter>> search_filter::make(const search_te
                                                                  const extraction& extracted) {
   auto filter = std::make_shared<search_filter>();
   filter->text_ = search_text(search);
+  filter->search_ = search;
   filter->exact_case_ = setting.exact_case;
   filter->ignore_case_ = setting.ignore_case;
   TRY_LET(filter->root_, builder(*filter, extracted).root_of(search));
   return std::shared_ptr<const search_filter>(std::move(filter));
+}
+
+result<std::shared_ptr<const search_filter>> search_filter::with_fields(
+    const extraction& extracted) const {
+  return make(search_, {.exact_case = exact_case_, .ignore_case = ignore_case_}, extracted);
 }
 
 std::size_t search_filter::size() const {
