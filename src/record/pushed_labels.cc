@@ -61,6 +61,17 @@ void mark_as_yielding(std::vector<label>& labels) {
   if (!names.empty()) labels.push_back({std::string(yielding_names_label), std::move(names)});
 }
 
+void add_inferred_service(std::vector<label>& labels, std::string_view service) {
+  if (service.empty()) return;
+  labels.push_back({std::string(inferred_service_label), std::string(service)});
+  const auto names = std::ranges::find(labels, yielding_names_label, &label::name);
+  if (names != labels.end()) {
+    names->value.append(",").append(inferred_service_label);
+  } else {
+    labels.push_back({std::string(yielding_names_label), std::string(inferred_service_label)});
+  }
+}
+
 bool is_scope_label(std::span<const label> labels, std::string_view name) {
   return name.starts_with("otel.scope.") || is_listed_in(labels, scope_attributes_label, name);
 }

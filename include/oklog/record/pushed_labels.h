@@ -19,8 +19,11 @@ inline constexpr std::string_view scope_version_label = "otel.scope.version";
 // second lists labels that the sender set, but that could be mistaken for labels that oklog added.
 inline constexpr std::string_view scope_attributes_label = "otel.scope.attributes";
 inline constexpr std::string_view sent_names_label = "oklog.sent";
-// This label lists the labels that an agent obtained from Docker or Kubernetes.
+// This label lists the labels that an agent obtained from Docker or Kubernetes, or inferred itself.
 inline constexpr std::string_view yielding_names_label = "oklog.added";
+// The name that an agent inferred for the service of a file or a systemd unit (rule K58). It is not
+// called `service`, because existing topic templates and drop rules may refer to that label.
+inline constexpr std::string_view inferred_service_label = "oklog.service";
 
 inline constexpr std::array addable_labels{host_label, source_label, sender_label, tenant_label,
                                            iostream_label};
@@ -31,6 +34,11 @@ bool is_added_label(std::span<const label> labels, std::string_view name);
 bool is_yielding_label(const label_set& labels, std::string_view name);
 // Appends a label which declares that a line's own fields may override all of the given labels.
 void mark_as_yielding(std::vector<label>& labels);
+// Appends `inferred_service_label` unless `service` is empty, and lists it in `oklog.added`. If you
+// also call mark_as_yielding(), call that first. The name becomes the stream's `service_name`
+// unless the stream has a `service_name` or `service` label. It wins over `app`, the other labels
+// and the topic, so do not add it if the user has named the service with one of those.
+void add_inferred_service(std::vector<label>& labels, std::string_view service);
 bool is_scope_label(std::span<const label> labels, std::string_view name);
 // Returns true if any label name follows OpenTelemetry's naming conventions.
 bool has_otlp_labels(std::span<const label> labels);
