@@ -61,6 +61,7 @@ agent_sink::settings sink_settings(const forward_config& config) {
   how.on_full = config.on_full;
   how.filter = config.filter;
   how.fail_fast = config.fail_fast;
+  how.formats = config.formats;
   how.follows_files = !config.ends && !config.dates;
   return how;
 }

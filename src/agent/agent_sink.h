@@ -37,6 +37,7 @@ class agent_sink final : public input::sink {
     bool follows_files = false;  // True if the agent runs until stopped and reads no pipe.
     bool fail_fast = false;      // If true, add() fails instead of waiting for room in refused/.
     std::function<bool()> answered;  // Returns true while a destination is accepting blocks.
+    std::shared_ptr<const input::agent_formats> formats = {};  // Null means the built-in formats.
   };
   // All references must outlive the sink. `sendable` is notified when blocks enter the spool.
   agent_sink(env::environment env, settings how, spool& store, outgoing& out,
@@ -60,6 +61,9 @@ class agent_sink final : public input::sink {
   env::awaitable<result<>> until_safe(input::mark wanted) override;
   env::awaitable<result<>> until_kept(input::mark wanted) override;
   input::origin defaults() const override { return defaults_for({}); }
+  const input::agent_formats& formats() const override {
+    return how_.formats ? *how_.formats : sink::formats();
+  }
   bool is_refused(std::string_view topic) const override;
   // Changes the host label of all future lines, including lines of streams that are already open.
   void set_host(std::string host);

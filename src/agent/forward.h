@@ -14,6 +14,7 @@
 
 #include "oklog/env/address.h"
 #include "oklog/env/env.h"
+#include "oklog/input/agent_formats.h"
 #include "oklog/input/allowance.h"
 #include "oklog/input/input.h"
 #include "oklog/input/lines.h"
@@ -71,6 +72,8 @@ struct forward_config {
   full_policy on_full = full_policy::block;
   std::shared_ptr<const text_filter> filter;  // of all text before it is kept or sent; null: none
   fleet_options fleet;
+  // The log formats of all inputs. This is never null, and the agent updates it while it runs.
+  std::shared_ptr<input::agent_formats> formats = std::make_shared<input::agent_formats>();
   // Returns a sentence if -config is invalid or has settings that need a restart. May be null.
   std::function<std::string()> config_warning;
   // Its inputs end by themselves: ingesters need not know what it holds meanwhile.

@@ -29,6 +29,11 @@ struct agent_place {
   std::vector<label> labels = {};                       // -label
   bool system_journal = false;  // Set by the file option if -system includes the journal.
   input::config_variables variables = {};  // The variables to expand in -config.
+  // The agent's log formats, into which the file option loads -formats.
+  std::shared_ptr<input::agent_formats> formats = std::make_shared<input::agent_formats>();
+  // The file option sets these two from -format and -multiline, for the journal option's rules.
+  std::string format = {};
+  std::string multiline = {};  // See parse_multiline().
 };
 
 class input_option {

@@ -20,6 +20,8 @@
 
 namespace oklog::input {
 
+class agent_formats;
+
 // The properties that all lines of a stream share. Changing one starts a new stream (rule K3).
 struct origin {
   std::string topic;  // May be a template. If empty, the agent's or the ingester's topic is used.
@@ -124,6 +126,8 @@ class sink {
 
   // Returns the topic and labels that apply to the whole agent.
   virtual origin defaults() const { return {}; }
+  // Returns the agent's log formats, which may change while it runs.
+  virtual const agent_formats& formats() const;
   // Returns true if the ingesters currently reject this topic (their default topic if empty). The
   // agent would set such lines aside, so an input should leave them in its source if it can.
   virtual bool is_refused(std::string_view /*topic*/) const { return false; }
@@ -143,6 +147,7 @@ struct source_status {
   std::string input;            // The input's name in the config or the fleet. May be empty.
   bool overlap = false;         // If true, the note says that another input reads this file.
   bool is_loss = false;         // If true, the error is about skipped lines, and nothing is stuck.
+  std::string format = {};      // The names of the source's log formats, separated by commas.
 };
 
 class input {

@@ -173,6 +173,8 @@ origin file_origins::of(const followed_file& f, const file_rule& rule, std::uint
   all.push_back({std::string(source_label), f.state->source});
   if (stream != 0) all.push_back({"stream", stream == standard_output ? "stdout" : "stderr"});
   if (f.columns) all.push_back({std::string(columns_label), *f.columns});
+  const format_ptr& format = f.log_formats[stream == standard_error ? 1 : 0];
+  if (format) all.push_back({std::string(format_label), format->name()});
   all.insert(all.end(), rule.labels.begin(), rule.labels.end());
   return {rule.topic, std::make_shared<const label_set>(std::move(all))};
 }

@@ -20,6 +20,7 @@
 #include "input/file/file_reader.h"
 #include "input/file/file_survey.h"
 #include "oklog/base/time.h"
+#include "oklog/query/formats/log_format.h"
 
 namespace oklog::input {
 
@@ -96,6 +97,9 @@ struct followed_file {
   std::array<std::uint64_t, 3> streams{};
   std::optional<std::string> columns;  // The CSV columns, or nullopt if not read yet.
   std::shared_ptr<file_origin> from;   // Null until the file is about to be read.
+  // The log formats of the lines that are being sent, which may be null. The second is for a
+  // container's stderr. The origin is refreshed when they change.
+  by_stream<format_ptr> log_formats;
 
   file_old_lines old_lines;
   std::uint64_t lines_read = 0;

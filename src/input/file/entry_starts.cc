@@ -1,0 +1,87 @@
+#include "input/file/entry_starts.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "oklog/base/find_bytes.h"
+#include "oklog/query/formats/format_recognizer.h"
+
+namespace oklog::input {
+namespace {
+
+// Applies the general rules to the undecided lines between two lines that begin an entry of a
+// format. The rules see only that range, so the result is the same wherever a read begins.
+class undecided_lines {
+ public:
+  undecided_lines(std::string_view lines, std::vector<std::uint32_t>& starts)
+      : lines_(lines), starts_(starts) {}
+
+  void add(std::size_t offset) { offsets_.push_back(static_cast<std::uint32_t>(offset)); }
+
+  // Ends the current range. Returns the offset from which further lines could change its entries.
+  std::size_t end_range(std::size_t end) {
+    const std::size_t begin = std::exchange(begin_, end);
+    if (offsets_.empty()) return end;
+    found_.clear();
+    const std::size_t unsettled = automatic_.find(lines_.substr(begin, end - begin), found_);
+    for (std::uint32_t& start : found_) start += static_cast<std::uint32_t>(begin);
+    std::ranges::set_intersection(found_, offsets_, std::back_inserter(starts_));
+    offsets_.clear();
+    return begin + unsettled;
+  }
+
+ private:
+  std::string_view lines_;
+  std::vector<std::uint32_t>& starts_;
+  record_starts automatic_;
+  std::size_t begin_ = 0;
+  std::vector<std::uint32_t> offsets_;
+  std::vector<std::uint32_t> found_;
+};
+
+}  // namespace
+
+std::size_t entry_starts::find(std::string_view lines, std::vector<std::uint32_t>& starts) const {
+  using verdict = entry_splitter::verdict;
+  if (format == nullptr) return general->find(lines, starts);
+  entry_splitter splitter(*format);
+  undecided_lines undecided(lines, starts);
+  for (std::size_t at = 0; at < lines.size();) {
+    const std::size_t feed = std::min(lines.find('\n', at), lines.size());
+    verdict role = general != nullptr ? verdict::undecided : verdict::begins_entry;
+    if (at >= format_begin) role = splitter.next(lines.substr(at, feed - at));
+    if (role == verdict::begins_entry) {
+      undecided.end_range(at);
+      starts.push_back(static_cast<std::uint32_t>(at));
+    } else if (role == verdict::undecided) {
+      undecided.add(at);
+    }
+    at = feed + 1;
+  }
+  return undecided.end_range(lines.size());
+}
+
+void entry_joiner::add(std::string_view line) {
+  lines_ += line;
+  lines_ += '\n';
+}
+
+std::vector<std::size_t> entry_joiner::take(const log_format* format, bool is_final) {
+  const record_starts automatic;
+  std::vector<std::uint32_t> ends;
+  const std::size_t unsettled = entry_starts{&automatic, format}.find(lines_, ends);
+  if (is_final) ends.push_back(static_cast<std::uint32_t>(lines_.size()));
+  std::vector<std::size_t> sizes;
+  std::size_t begin = 0;
+  for (const std::size_t end : ends) {
+    if (end == begin) continue;
+    if (begin >= unsettled && !is_final) break;
+    sizes.push_back(count_line_feeds(std::string_view(lines_).substr(begin, end - begin)));
+    begin = end;
+  }
+  lines_.erase(0, begin);
+  return sizes;
+}
+
+}  // namespace oklog::input
