@@ -4,6 +4,7 @@
 #include <cctype>
 
 #include "oklog/query/search_filter.h"
+#include "oklog/record/pushed_labels.h"
 #include "query/search/syntax.h"
 
 namespace oklog {
@@ -39,11 +40,16 @@ std::string search_for_run(const std::vector<std::string>& texts) {
 }
 
 bool is_read_alike(const field_condition& c) {
-  return !c.name().asks_text() && !c.compares();
+  return !c.name().asks_text() && !c.compares() && !may_be_inferred_service(c.name());
 }
 
 std::string wider_condition(const field_condition& c) {
   if (c.negated() || c.only_value() == nullptr || c.name().is_service()) return "";
+  if (may_be_inferred_service(c.name())) {
+    const std::string value = "=" + grammar::in_search_quotes(*c.only_value());
+    return search_for_any({std::string(derived_scope).append(service_name_label) + value,
+                           std::string("label.").append(inferred_service_label) + value});
+  }
   const std::string label = grammar::spell_name("label." + c.name().name()) + "=" +
                             grammar::in_search_quotes(*c.only_value());
   return search_for_any({label, search_for_run(c.words())});
@@ -74,6 +80,10 @@ result<> narrow_by(const std::string& text, query& wide) {
 
 }  // namespace
 
+bool may_be_inferred_service(const field_name& name) {
+  return name.is_service() || (name.is_derived() && name.name() == service_name_label);
+}
+
 bool depends_on_reading(const query& q) {
   for (std::size_t i = 0; i < q.where.size(); ++i) {
     if (!is_read_alike(q.where[i])) return true;
@@ -84,6 +94,8 @@ bool depends_on_reading(const query& q) {
 std::uint32_t oldest_rules_for(const query& q) {
   std::uint32_t oldest = oldest_rules_for("");
   const auto add = [&oldest](const field_condition* c) {
+    if (c != nullptr && may_be_inferred_service(c->name()))
+      oldest = std::max(oldest, inferred_service_rules);
     if (c == nullptr || !c->name().asks_text() || c->name().is_computed()) return;
     oldest = std::max(oldest, oldest_rules_for(c->name().name()));
   };

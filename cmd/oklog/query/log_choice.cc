@@ -5,10 +5,13 @@
 #include "oklog/base/text.h"
 #include "oklog/input/journal.h"
 #include "oklog/input/journal_words.h"
+#include "oklog/input/service_names.h"
 #include "oklog/query/derived_labels.h"
 #include "oklog/query/field_condition.h"
 #include "oklog/query/level.h"
 #include "oklog/query/terminal.h"
+#include "oklog/record/pushed_labels.h"
+#include "query/search/syntax.h"
 
 namespace oklog::cmd {
 namespace {
@@ -45,16 +48,60 @@ void add_values(std::vector<std::string>& to, const std::string& name,
   to.push_back(one_of(name, regexes));
 }
 
-void add_units(std::vector<std::string>& to, const std::vector<std::string>& units) {
+std::string label_term(std::string_view name, const std::string& regex) {
+  return std::string("label.").append(name).append("~").append(grammar::in_search_quotes(regex));
+}
+
+// Returns a search term for the files of the programs that these units run. The second alternative
+// finds files whose service has another name, such as those that an earlier agent read.
+std::string files_of_units(const std::vector<std::string>& units) {
+  std::vector<std::string> programs;
+  for (const std::string& unit : units) {
+    for (const std::string& name : input::file_services_of_unit(unit)) {
+      programs.push_back(glob_regex(name));
+    }
+  }
+  const std::string any = "(" + join_with(programs, "|") + ")";
+  return label_term(inferred_service_label, "^" + any + "$") + " OR " +
+         label_term(source_label, "^/var/log/" + any + "[/.]");
+}
+
+// A service's lines may be in the journal or in files. The instances of a template often share a
+// directory, so the path of an instance's file must contain the name of the instance.
+void add_units(std::vector<std::string>& to, std::vector<std::string>& searches,
+               const std::vector<std::string>& units) {
   if (units.empty()) return;
   std::vector<std::string> regexes;
-  regexes.reserve(units.size());
+  std::vector<std::string> services;
+  std::vector<std::string> templates;
+  std::vector<std::string> instances;
   for (const std::string& unit : units) {
-    regexes.push_back(glob_regex(input::whole_unit_name(unit)));
+    const std::string whole = input::whole_unit_name(unit);
+    regexes.push_back(glob_regex(whole));
+    std::string_view rest = whole;
+    if (!rest.ends_with(".service") && !rest.ends_with('*')) continue;
+    if (rest.ends_with(".service")) rest.remove_suffix(std::string_view(".service").size());
+    const std::string_view name = take_until(rest, '@');
+    if (name.empty()) continue;
+    (rest.empty() ? services : templates).emplace_back(name);
+    std::string instance(rest);
+    std::ranges::replace(instance, '-', '?');  // PostgreSQL's 15-main may be the directory 15/main.
+    if (!instance.empty()) instances.push_back(glob_regex(instance));
   }
   const bool pattern = units.front().find_first_of("*?[") != std::string::npos;
   const bool plain = units.size() == 1 && !pattern;
-  to.push_back(plain ? "unit=" + input::whole_unit_name(units.front()) : one_of("unit", regexes));
+  const std::string journal =
+      plain ? "unit=" + input::whole_unit_name(units.front()) : one_of("unit", regexes);
+  if (services.empty() && templates.empty()) return to.push_back(journal);
+  const condition_text unit = split_condition(journal);
+  std::string search = "(unit" + unit.op + grammar::spell(unit.value);
+  if (!services.empty()) search.append(" OR ").append(files_of_units(services));
+  if (!templates.empty()) {
+    const std::string instance = "[-_./](" + join_with(instances, "|") + ")[-_./]";
+    search.append(" OR ((").append(files_of_units(templates)).append(") ");
+    search.append(label_term(source_label, instance)).append(")");
+  }
+  searches.push_back(search + ")");
 }
 
 // Parses a priority such as "err", "4" or "err..crit". Several priorities map to the same level.
@@ -181,7 +228,7 @@ result<std::vector<std::string>> log_choice::conditions(std::vector<std::string>
   for (const std::string& selector : selectors) {
     TRY(add_selector(all, searches, selector));
   }
-  add_units(all, units);
+  add_units(all, searches, units);
   TRY(add_priority(all, priority));
   if (!boot.empty()) all.push_back("boot=" + boot);
   if (dmesg) all.emplace_back("source=kernel");

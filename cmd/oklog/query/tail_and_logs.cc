@@ -70,7 +70,8 @@ void declare(flags& f, log_choice& c) {
   f.add("selector", c.selectors,
         "show only lines with these labels, such as app=web,tier!=test (repeatable)");
   f.add("unit", c.units,
-        "show only lines from this systemd unit, such as nginx or 'backup-*' (repeatable)");
+        "show only lines from this systemd unit and its log files, such as nginx or 'backup-*' "
+        "(repeatable)");
   f.add("priority", c.priority,
         "show only lines of this severity or higher, such as err, warning or 4");
   f.add("dmesg", c.dmesg, "show only kernel messages");

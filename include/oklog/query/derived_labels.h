@@ -4,6 +4,7 @@
 // `service_name`, which are derived unless the stream has real labels with these names.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <span>
 #include <string>
@@ -15,6 +16,8 @@ namespace oklog {
 
 inline constexpr std::string_view derived_scope = "_stream.";
 inline constexpr std::string_view service_name_label = "service_name";
+// The first version of `field_rules` in which an agent's inferred name can be the `service_name`.
+inline constexpr std::uint32_t inferred_service_rules = 6;
 
 // Replaces invalid bytes with '_', and prepends '_' if the name starts with a digit.
 std::string clean_name(std::string_view name);
@@ -26,6 +29,10 @@ std::span<const std::string_view> service_name_sources();
 // treated as empty. Returns nullopt if the value depends on the topic and `topic` is empty.
 std::optional<std::string_view> derived_label(std::string_view name, std::string_view topic,
                                               const label_set* labels);
+
+// Returns the `service_name` that a stream would have without `inferred_service_label`, or "" if
+// that label does not name its service. Conditions match this name too (rule K58).
+std::string_view former_service_name(std::string_view topic, const label_set* labels);
 
 // Identifies the program that writes a stream. All replicas of a program are one service, but a
 // sidecar or another log file of the same program is a separate service.

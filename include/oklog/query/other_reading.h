@@ -6,6 +6,8 @@
 
 namespace oklog {
 
+// Returns true if the field may hold a name that rules before `inferred_service_rules` ignore.
+bool may_be_inferred_service(const field_name& name);
 // Returns true if the query's matches may differ between versions of `field_rules`.
 bool depends_on_reading(const query& q);
 // Returns the oldest version of `field_rules` that gives the query its current matches.

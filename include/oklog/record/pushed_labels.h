@@ -35,9 +35,8 @@ bool is_yielding_label(const label_set& labels, std::string_view name);
 // Appends a label which declares that a line's own fields may override all of the given labels.
 void mark_as_yielding(std::vector<label>& labels);
 // Appends `inferred_service_label` unless `service` is empty, and lists it in `oklog.added`. If you
-// also call mark_as_yielding(), call that first. The name becomes the stream's `service_name`
-// unless the stream has a `service_name` or `service` label. It wins over `app`, the other labels
-// and the topic, so do not add it if the user has named the service with one of those.
+// also call mark_as_yielding(), call that first. The name replaces a `service_name` that would
+// otherwise come from `app` or `source`, so do not add it if the user has set `app`.
 void add_inferred_service(std::vector<label>& labels, std::string_view service);
 bool is_scope_label(std::span<const label> labels, std::string_view name);
 // Returns true if any label name follows OpenTelemetry's naming conventions.

@@ -43,6 +43,11 @@ struct terms {
   friend bool operator==(const terms&, const terms&) = default;
 
   bool covers(std::string_view topic) const;
+  // Returns the version of `field_rules` that names the services for this rule. A rule whose
+  // preview did not know inferred services sees only their former names (rule K58).
+  std::uint32_t service_rules() const {
+    return reading < inferred_service_rules ? inferred_service_rules - 1 : field_rules;
+  }
 };
 
 struct period {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/base/size_text.h"
+#include "oklog/query/other_reading.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::drop {
@@ -96,7 +97,11 @@ void dropper::judge(taker& t, const batch_rows& in, bool again, fates& of) {
 }
 
 std::string_view dropper::value_of(const taker& t, const record_view& r) {
-  const field_values found = t.by ? fields_.find(*t.by, origin_of(r), r.text) : field_values{};
+  if (!t.by) return {};
+  const auto find = [&] { return fields_.find(*t.by, origin_of(r), r.text); };
+  const field_values found = may_be_inferred_service(*t.by)
+                                 ? added_formats::without(find, t.when.what.service_rules())
+                                 : find();
   return found.values.empty() ? std::string_view() : found.values.front();
 }
 

@@ -32,7 +32,7 @@ batch_rows::batch_rows(const batch& of) : records(of) {
   }
 }
 
-selector::selector(const terms& what) : q_(*query_of(what)) {}
+selector::selector(const terms& what) : q_(*query_of(what)), service_rules_(what.service_rules()) {}
 
 // Decides which sources can match. Returns the text conditions that they share, or nullopt if none.
 std::optional<selector::choice> selector::choose_sources(const batch_rows& in) {
@@ -88,7 +88,8 @@ void selector::look(std::span<selector* const> all, const batch_rows& in) {
   std::vector<const where_clause*> clauses;
   for (selector* const s : all) {
     s->candidates_.clear();
-    const std::optional<choice> common = s->choose_sources(in);
+    const std::optional<choice> common =
+        added_formats::without([&] { return s->choose_sources(in); }, s->service_rules_);
     if (!common) continue;
     s->find_candidates(in, *common);
     const auto open = [&](const text_hit& h) {

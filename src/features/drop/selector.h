@@ -39,6 +39,7 @@ class selector {
   const matcher& finder(const choice& common);
 
   query q_;
+  std::uint32_t service_rules_;  // The version of `field_rules` that names the services.
   std::vector<choice> sources_;
   std::vector<text_hit> candidates_;
   std::optional<std::pair<where_clause::condition_bits, search_state>> words_for_;

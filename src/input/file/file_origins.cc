@@ -8,9 +8,13 @@
 #include "input/file/file_table.h"
 #include "oklog/base/text.h"
 #include "oklog/env/task_group.h"
+#include "oklog/input/agent_formats.h"
+#include "oklog/input/service_names.h"
 #include "oklog/input/topics.h"
 #include "oklog/query/csv_columns.h"
+#include "oklog/query/derived_labels.h"
 #include "oklog/record/pushed_labels.h"
+#include "oklog/record/topic.h"
 
 namespace oklog::input {
 namespace {
@@ -28,6 +32,20 @@ std::string pod_path_of(const file_state& log) {
   std::string path = "/var/log/pods";
   for (const std::string_view part : std::span(parts).last(3)) path.append("/").append(part);
   return container_labels(path) == container_labels(log.source) ? path : log.source;
+}
+
+// Names the service of a file that would otherwise be named after its path (rule K58).
+void infer_file_service(followed_file& f, const file_rule& rule, const origin& usual) {
+  const std::string& source = f.state->source;
+  if (has_container_names(source)) return;
+  const origin whole = complete_origin(file_origins::of(f, rule, 0), usual);
+  // If the topic is empty, the ingester chooses it, and queries decide whether it is the name.
+  const std::string_view topic = whole.topic.empty() ? default_topic : whole.topic;
+  if (derived_label(service_name_label, topic, whole.labels.get()) != source) return;
+  if (whole.labels->find(inferred_service_label) != nullptr) return;
+  // The two new labels and `stream` must not displace any of the user's labels.
+  if (whole.labels->all().size() + 3 > labels_max) return;
+  add_inferred_service(f.from->added, service_of_file(source, f.log_formats[0].get()));
 }
 
 }  // namespace
@@ -109,7 +127,9 @@ bool file_origins::refresh(followed_file& f, const file_rule& rule, const sink& 
   o.stale = false;
   o.pod_changes = changes;
   const std::vector<label> before = std::exchange(o.added, {});
-  work_out(f, rule, to.defaults());
+  const origin usual = to.defaults();
+  work_out(f, rule, usual);
+  if (!to.formats().keeps_old_defaults()) infer_file_service(f, rule, usual);
   return o.added != before;
 }
 

@@ -22,7 +22,7 @@ struct followed_file;
 // The labels and topics that were determined for one file.
 struct file_origin {
   bool stale = true;
-  std::vector<label> added;           // The labels from Docker or Kubernetes.
+  std::vector<label> added;           // From Docker or Kubernetes, or the inferred service.
   std::array<std::string, 3> topics;  // Indexed by container stream. Empty means the default.
   std::string undecided;              // The reason why the topics are not known yet.
   bool lacks_pod = false;

@@ -73,6 +73,7 @@ void field_sample::add(const record_view& r) {
   if (labels != nullptr) {
     for (const label& l : labels->all()) {
       if (l.name == level_.name() || l.name == yielding_names_label) continue;
+      if (l.name == inferred_service_label) continue;  // It is shown as `service_name`.
       const bool yields = is_yielding_label(*labels, l.name) &&
                           std::ranges::count(fields, l.name, &text_field::name) > 0;
       if (!yields) add(l.name, l.value, field_type::text);

@@ -19,6 +19,12 @@ bool mean_one_field(const field_name& a, const field_name& b) {
          a.asks_text() == b.asks_text() && a.is_derived() == b.is_derived();
 }
 
+// The sieve keeps one value for each stream, so it cannot judge a service that has two names.
+bool has_two_names(const field_name& name, const record_origin& origin) {
+  return name.name() == service_name_label &&
+         !former_service_name(origin.topic, origin.labels).empty();
+}
+
 // A row's state is unknown if the row is in neither `present` nor `absent`.
 struct sifted_field {
   sifted_field(const field_name& of, std::size_t rows)
@@ -110,6 +116,7 @@ sifted_field* batch_sieve::field_of(const field_name& name) {
 void batch_sieve::read_labels(sifted_field& field) {
   for (const auto& [id, of] : streams_) {
     if (field.name.is_derived() && of.origin.labels == nullptr) continue;
+    if (has_two_names(field.name, of.origin)) continue;
     const field_values found = reader_.find(field.name, of.origin);
     if (found.there == truth::yes) {
       const std::uint32_t value = field.values.number_of(found.values.front());
@@ -129,7 +136,7 @@ void batch_sieve::read_line(const record_view& r, std::uint32_t row) {
     for (const std::string_view value : found.values) {
       field.add(field.values.number_of(value), row, 1);
     }
-    if (found.there != truth::no) continue;
+    if (found.there != truth::no || has_two_names(field.name, origin)) continue;
     if (const auto service = field.name.fallback(origin)) {
       field.add(field.values.number_of(*service), row, 1);
     } else {

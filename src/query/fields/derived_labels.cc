@@ -4,6 +4,7 @@
 #include <array>
 
 #include "oklog/base/text.h"
+#include "oklog/query/reading/earlier_rules.h"
 #include "oklog/record/pushed_labels.h"
 #include "oklog/record/topic.h"
 
@@ -17,6 +18,8 @@ constexpr auto namespace_labels = std::to_array<std::string_view>(
     {"namespace", "namespace_name", "k8s_namespace_name", "service_namespace"});
 constexpr auto container_labels =
     std::to_array<std::string_view>({"container", "container_name", "k8s_container_name"});
+
+constexpr std::string_view no_service;
 
 char clean_byte(char c) {
   return is_alphanumeric(c) ? c : '_';
@@ -49,13 +52,30 @@ std::string with_masked_numbers(std::string_view source) {
   return masked;
 }
 
-std::optional<std::string_view> derived_service(std::string_view topic, const label_set* labels) {
+// Returns the name that the agent inferred, unless a topic or a label other than `app` names the
+// service. The journal input sets `app` to the name of the program, which may be an interpreter.
+std::string_view inferred_service(std::string_view topic, const label_set* labels) {
+  const std::string* const name =
+      labels != nullptr ? labels->find(inferred_service_label) : nullptr;
+  if (name == nullptr || !added_formats::infers_services()) return {};
+  for (const std::string_view source : service_labels) {
+    if (!value_by_clean_name(source, labels).empty()) return source == "app" ? *name : no_service;
+  }
+  return topic == default_topic ? *name : no_service;
+}
+
+std::optional<std::string_view> given_service(std::string_view topic, const label_set* labels) {
   const std::string_view named = first_value_of(service_labels, labels);
   if (!named.empty()) return named;
   if (topic.empty()) return std::nullopt;
   if (topic != default_topic) return topic;
   const std::string_view source = value_by_clean_name(source_label, labels);
   return source.empty() ? "unknown_service" : source;
+}
+
+std::optional<std::string_view> derived_service(std::string_view topic, const label_set* labels) {
+  const std::string_view inferred = inferred_service(topic, labels);
+  return inferred.empty() ? given_service(topic, labels) : inferred;
 }
 
 }  // namespace
@@ -77,6 +97,12 @@ std::optional<std::string_view> derived_label(std::string_view name, std::string
   if (name == service_name_label) return derived_service(topic, labels);
   if (name != "topic") return own;
   return topic.empty() ? std::nullopt : std::optional(topic);
+}
+
+std::string_view former_service_name(std::string_view topic, const label_set* labels) {
+  if (inferred_service(topic, labels).empty()) return {};
+  if (!value_by_clean_name(service_name_label, labels).empty()) return {};
+  return given_service(topic, labels).value_or("");
 }
 
 stream_service service_of(std::string_view topic, const label_set* labels) {

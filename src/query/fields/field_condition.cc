@@ -149,9 +149,17 @@ struct field_condition::parts {
     return fit != negated ? truth::yes : truth::no;
   }
 
+  // Returns true if the field is the stream's service, and the condition matches its former name.
+  bool fits_former_service(const record_origin& origin) const {
+    if (name.name() != service_name_label || !name.asks_labels()) return false;
+    const std::string_view former = former_service_name(origin.topic, origin.labels);
+    return !former.empty() && fits(former);
+  }
+
   // A stream with unknown labels is treated as having no labels. It can then meet a condition on a
   // derived label, but a mismatch gives `unknown` because the real labels might match.
   truth judge(const field_values& found, const record_origin& origin) const {
+    if (name.is_derived() && fits_former_service(origin)) return negated ? truth::no : truth::yes;
     const truth holds = judge(found);
     const bool doubtful = holds == truth::no && name.is_derived() && origin.labels == nullptr;
     return doubtful ? truth::unknown : holds;
@@ -291,7 +299,7 @@ bool field_condition::may_hold_unwritten(const record_origin& origin) const {
   if (origin.labels == nullptr || !name().asks_labels()) return false;
   if (!name().has_fallback(origin.labels)) return has_column(*origin.labels, name().name());
   const std::optional<std::string_view> service = name().fallback(origin);
-  return !service || fits(*service);
+  return !service || fits(*service) || p_->fits_former_service(origin);
 }
 
 truth field_condition::holds_in_stream(field_reader& reader, const label_set* labels,
@@ -308,6 +316,8 @@ truth field_condition::holds(field_reader& reader, const record_origin& origin) 
 
 truth field_condition::holds(field_reader& reader, const record_origin& origin,
                              std::string_view text) const {
+  if (!origin.topic.empty() && name().has_fallback(origin.labels))
+    return holds_in_stream(reader, origin.labels, may_hold_unwritten(origin), text);
   const field_values found = reader.find(p_->name, origin, text);
   if (found.there == truth::no && p_->negated && p_->op != sign::none) {
     if (reader.is_heading_of(p_->name, origin, text)) return truth::no;  // A header is not data.

@@ -8,6 +8,7 @@
 #include "oklog/base/ascii.h"
 #include "oklog/base/percent.h"
 #include "oklog/base/text.h"
+#include "oklog/record/pushed_labels.h"
 #include "query/search/syntax.h"
 #include "query/why/evidence.h"
 
@@ -93,6 +94,8 @@ reread_search reread(const whole_question& question, likelihood least) {
 // Negated terms are skipped, because they cannot empty the result by matching nothing.
 void collect_examined(search_term& term, std::vector<search_term*>& out) {
   if (term.negated || out.size() == examined_terms_max) return;
+  // `oklog logs --unit` adds this alternative by itself, so it cannot be a typing mistake.
+  if (term.name == std::string("label.").append(inferred_service_label)) return;
   if (!term.is_group()) out.push_back(&term);
   for (search_term& child : term.children) collect_examined(child, out);
 }

@@ -19,6 +19,7 @@ class added_formats {
  public:
   static bool enabled() { return version_ >= 4; }
   static bool corrected() { return version_ >= 5; }
+  static bool infers_services() { return version_ >= inferred_service_rules; }
   static void note_match() { matched_ = true; }
 
   // Returns the result of read() under an earlier version. `read` must not suspend or throw.

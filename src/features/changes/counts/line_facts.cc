@@ -108,6 +108,7 @@ std::vector<line_fact> facts_of_labels(const label_set* labels) {
   if (labels == nullptr) return facts;
   for (const label& l : labels->all()) {
     if (l.value.size() > fact_bytes_max || std::ranges::count(ignored, l.name) > 0) continue;
+    if (l.name == inferred_service_label) continue;  // It repeats the service's name.
     facts.push_back({fact_kind::label, l.name, l.value});
   }
   return facts;

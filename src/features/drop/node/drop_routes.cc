@@ -197,6 +197,8 @@ env::awaitable<result<wall_time>> drop_handlers::write(const http::request& by, 
     if (reads_fields && core.formats.nobody_lacks(cluster::drop_reading_format)) {
       what->reading =
           std::max(oldest_rules_for(selects), oldest_rules_for(field_name(what->by).name()));
+      if (may_be_inferred_service(field_name(what->by)))
+        what->reading = std::max(what->reading, inferred_service_rules);
     }
     rule = drop::with_terms(std::move(rule), *what, std::move(author), now_ms);
   } else if (rule.current() != nullptr) {

@@ -40,8 +40,10 @@ line_cost cost_of_spans(const stream_costs::spans& spans) {
 stream_list::stream_list(const stream_costs& found, std::span<const pipeline> selectors) {
   for (const auto& [name, spans] : found.all()) {
     if (!name.labels) unknown_lines_ += cost_of_spans(spans).lines;
-    label_list labels = stream_of(name.topic, name.labels ? &*name.labels : nullptr);
-    const auto admits = [&labels](const pipeline& p) { return p.selects(labels); };
+    const label_set* const stored = name.labels ? &*name.labels : nullptr;
+    label_list labels = stream_of(name.topic, stored);
+    const std::string_view former = former_service_name(name.topic, stored);
+    const auto admits = [&](const pipeline& p) { return p.selects(labels, former); };
     if (std::ranges::none_of(selectors, admits)) continue;
     stream_costs::spans& into = streams_[std::move(labels)];
     for (const auto& [span, cost] : spans) into[span].add(cost);

@@ -56,7 +56,8 @@ class engine_question final : public series_question {
 
   std::optional<stream_traits> traits_of(const record_origin& origin) const override {
     label_list all = stream_of(origin.topic, origin.labels);
-    if (!sampler_.stages().selects(all)) return std::nullopt;
+    const std::string_view former = former_service_name(origin.topic, origin.labels);
+    if (!sampler_.stages().selects(all, former)) return std::nullopt;
     const staged_stream stream = stage_stream(std::move(all), origin.labels);
     stream_traits traits;
     const std::string_view level = reading_.level ? detected_level_of_stream(stream.labels) : "";

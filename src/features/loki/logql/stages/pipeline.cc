@@ -137,9 +137,11 @@ result<pipeline> pipeline::make(const log_query& q, const pipeline_options& opti
   return p;
 }
 
-bool pipeline::selects(const label_list& stream) const {
-  return std::ranges::all_of(steps_->selector, [&stream](const value_matcher& m) {
-    return m.accepts(value_in(stream, m.name()));
+bool pipeline::selects(const label_list& stream, std::string_view former_service) const {
+  return std::ranges::all_of(steps_->selector, [&](const value_matcher& m) {
+    const std::string_view value = value_in(stream, m.name());
+    if (former_service.empty() || m.name() != service_name_label) return m.accepts(value);
+    return m.accepts_either(value, former_service);
   });
 }
 

@@ -58,8 +58,9 @@ class pipeline {
   // Fails with errc::invalid and a message in the format of query_error().
   static result<pipeline> make(const log_query& q, const pipeline_options& options);
 
-  // Returns true if the stream matches the selector and the tenants.
-  bool selects(const label_list& stream) const;
+  // Returns true if the stream matches the selector and the tenants. A matcher on `service_name`
+  // also matches `former_service`, which is the stream's former_service_name().
+  bool selects(const label_list& stream, std::string_view former_service = {}) const;
 
  private:
   friend class pipeline_run;

@@ -14,6 +14,7 @@ label_list stream_of(std::string_view topic, const label_set* labels) {
     stream.reserve(labels->all().size() + stream.size());
     for (const label& l : labels->all()) {
       if (l.name == sent_names_label || l.name == yielding_names_label) continue;
+      if (l.name == inferred_service_label) continue;  // It is shown as `service_name`.
       stream.push_back({clean_name(l.name), {}});
     }
   }

@@ -16,7 +16,7 @@ const stream_cache::stream& stream_cache::look_up(const record_view& r, const pi
   s.source = labels != nullptr ? *r.labels : nullptr;
   s.topic = r.topic;
   label_list all = stream_of(r.topic, labels);
-  s.selected = p.selects(all);
+  s.selected = p.selects(all, former_service_name(r.topic, labels));
   s.staged = stage_stream(std::move(all), labels);
   s.level = detected_level_of_stream(s.staged.labels);
   return s;

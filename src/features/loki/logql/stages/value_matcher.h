@@ -21,6 +21,10 @@ class value_matcher {
   bool accepts(std::string_view value) const {
     return (regex_ ? regex_matches(value) : value == value_) != negated_;
   }
+  // Tests a label that has two values. A negated matcher accepts it only if it accepts both.
+  bool accepts_either(std::string_view one, std::string_view other) const {
+    return negated_ ? accepts(one) && accepts(other) : accepts(one) || accepts(other);
+  }
   // Returns the matcher as a query engine condition on a stream label.
   std::string as_condition() const;
 
