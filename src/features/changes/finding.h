@@ -18,7 +18,7 @@ inline constexpr std::size_t new_errors_max = 5;
 // Selects a subset of the lines that the request covers. The request's own conditions are omitted.
 struct line_choice {
   std::vector<std::string> where;  // As in where=, with unquoted values. All must match.
-  std::string search;              // As in search=. Empty unless a condition needs OR.
+  std::string search;              // As in search=. Empty if `where` is sufficient.
   wall_time from;                  // In whole milliseconds. Both ends are inclusive.
   wall_time to;
   std::string extract = {};  // As in extract=, for a duration in free text.
@@ -51,12 +51,14 @@ struct earlier_event {
   line_choice choice;
 };
 
-enum class finding_kind : std::uint8_t { new_lines, more, silent, slower, place };
+enum class finding_kind : std::uint8_t { new_lines, more, silent, slower, place, failed };
 
 struct finding {
   finding_kind kind = finding_kind::new_lines;
   std::string service;                // Empty for a `place` finding.
   std::vector<std::string> services;  // For a `place` finding, the services that fail there.
+  // For a `failed` finding, `service` is the unit, and these services logged its failure.
+  std::vector<std::string> reporters;
   line_level level = line_level::none;
   std::string pattern;  // The pattern's text. Empty if the finding is not about one pattern.
   std::string name;     // With `value`, the field value that the finding is limited to, if any.

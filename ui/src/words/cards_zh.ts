@@ -21,6 +21,7 @@ Object.assign(zh, {
   "far fewer lines": "日志骤减",
   "slower": "变慢",
   "errors are concentrated": "错误集中",
+  "the unit failed": "单元故障",
   "{now}, usually {usual}": "{now}，平时 {usual}",
   "all services": "全部服务",
   "Preceded by:": "此前发生：",

@@ -6,6 +6,7 @@
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
 #include "oklog/query/csv_columns.h"
+#include "oklog/query/formats/log_format.h"
 #include "oklog/query/shape.h"
 #include "oklog/record/pushed_labels.h"
 #include "query/fields/failed_request.h"
@@ -81,6 +82,41 @@ bool is_plausible_time(double amount, fact_kind kind, std::string_view name) {
   return amount < 1e12 && !fold_ascii(name).ends_with("time");  // Go logs nanoseconds.
 }
 
+// Returns true for names such as ts_usec, tv_nsec, created_at_ms and startTime.nanos.
+bool names_timestamp_part(std::string_view name, const std::vector<std::string>& words) {
+  const std::string& unit = words.back();
+  if (words.size() == 1 || name.ends_with("." + unit)) {
+    if (is_listed_word(unit, " nanos nsec usec ")) return true;
+  }
+  if (words.size() == 1 || (unit != "nsec" && unit_of_name(name) == 0)) return false;
+  return is_listed_word(
+      words[words.size() - 2],
+      " ts timestamp stamp tv timeval timespec epoch unix date datetime instant at"
+      " now realtime monotonic atime ctime mtime ");
+}
+
+// If the field holds a Unix time in whole seconds, returns its name without the unit. For example,
+// the result for `start_sec` is "start_".
+std::optional<std::string_view> timestamp_prefix(const text_field& field) {
+  constexpr std::size_t unix_time_digits = 10;
+  if (field.value.size() != unix_time_digits || !all_digits(field.value)) return std::nullopt;
+  const std::string name = fold_ascii(field.name);
+  for (const std::string_view unit : {"sec", "secs", "seconds"}) {
+    if (name.ends_with(unit)) return field.name.substr(0, name.size() - unit.size());
+  }
+  return std::nullopt;
+}
+
+// Removes the fraction of a second that accompanies a Unix time, such as `start_usec`.
+void drop_fractions(std::string_view prefix, std::vector<line_fact>& facts) {
+  std::erase_if(facts, [prefix](const line_fact& fact) {
+    return fact.name.starts_with(prefix) &&
+           is_listed_word(fold_ascii(fact.name.substr(prefix.size())),
+                          " ms msec millis milliseconds us usec micros microseconds ns nsec nanos"
+                          " nanoseconds ");
+  });
+}
+
 }  // namespace
 
 std::string_view extract_for(std::string_view name) {
@@ -101,9 +137,9 @@ double unit_of_name(std::string_view name) {
 }
 
 std::vector<line_fact> facts_of_labels(const label_set* labels) {
-  constexpr std::array<std::string_view, 8> ignored{
-      service_name_label, "level",          "severity",           "detected_level",
-      columns_label,      sent_names_label, yielding_names_label, scope_attributes_label};
+  constexpr auto ignored = std::to_array<std::string_view>(
+      {service_name_label, "level", "severity", "detected_level", columns_label, sent_names_label,
+       yielding_names_label, scope_attributes_label, inferred_service_label, format_label});
   std::vector<line_fact> facts;
   if (labels == nullptr) return facts;
   for (const label& l : labels->all()) {
@@ -130,10 +166,9 @@ fact_reader::role fact_reader::role_of(std::string_view name) {
   if (ends(" bytes size length offset position rows count ")) return role::ignored;
   if (ends(" ts timestamp date datetime asctime at ") || name == "time") return role::time;
   if (has(" timeout ttl interval limit max uptime expires ")) return role::value;
-  if (has(" duration latency elapsed took dur rt rtt ttfb responsetime ") ||
-      ends(" delay wait lag ") || ends(" time taken ") || unit_of_name(name) > 0) {
-    return role::duration;
-  }
+  if (has(" duration latency elapsed took dur rt rtt ttfb responsetime ")) return role::duration;
+  if (names_timestamp_part(name, words)) return role::time;
+  if (ends(" delay wait lag time taken ") || unit_of_name(name) > 0) return role::duration;
   if (ends(" method verb ")) return role::method;
   return names_http_status(name) ? role::status : role::value;
 }
@@ -146,11 +181,15 @@ std::span<const line_fact> fact_reader::read(std::string_view text, const label_
     roles_.clear();
   }
   const std::span<const label> all = labels != nullptr ? labels->all() : std::span<const label>();
-  for (const text_field& field : fields_.all(text, labels)) {
+  const std::span<const text_field> fields = fields_.all(text, labels);
+  for (const text_field& field : fields) {
     if (facts_.size() == line_facts_max) break;
     const bool hidden =
         std::ranges::any_of(all, [&](const label& l) { return l.name == field.name; });
     if (!hidden && !field.value.empty() && field.value.size() <= fact_bytes_max) add(field);
+  }
+  for (const text_field& field : fields) {
+    if (const auto prefix = timestamp_prefix(field)) drop_fractions(*prefix, facts_);
   }
   if (std::ranges::none_of(facts_, is_duration, &line_fact::kind)) add_unnamed_durations(text);
   return facts_;

@@ -4,6 +4,7 @@
 #include <bit>
 #include <utility>
 
+#include "features/changes/counts/dated_names.h"
 #include "features/changes/counts/service_overview.h"
 #include "features/changes/counts/skimmed.h"
 
@@ -60,6 +61,7 @@ class block_census {
     line_shape shape;
     std::uint32_t lines = 0;
     std::uint32_t number = 0;  // The pattern's index in the service's table.
+    bool reports_unit = false;  // True if the lines may be unit events.
     bool is_error() const { return shape.level >= line_level::error; }
   };
   struct source {
@@ -92,7 +94,10 @@ block_census::block_census(const shaped_lines& block, const span_grid& grid)
     if (k == service_table::absent || kinds_[k].service != service ||
         kinds_[k].shape.level != level) {
       k = numbers.try_emplace({line.shape, service, level}, kinds_.size()).first->second;
-      if (k == kinds_.size()) kinds_.push_back({service, {block.shapes[line.shape].text, level}});
+      if (k == kinds_.size()) {
+        kinds_.push_back({service, {block.shapes[line.shape].text, level}});
+        kinds_.back().reports_unit = !block.skimmed && may_be_unit_event(kinds_.back().shape.text);
+      }
     }
     ++kinds_[k].lines;
     kind_of_.push_back(k);
@@ -100,6 +105,7 @@ block_census::block_census(const shaped_lines& block, const span_grid& grid)
 }
 
 // Errors and rare patterns are sampled separately, so that common lines do not crowd them out.
+// All unit events are read, because only their text has the unit's name.
 std::vector<picked_line> block_census::pick(sample_rate rate) const {
   constexpr std::uint32_t rare_share = 100;
   constexpr std::size_t groups_of_service = 3;
@@ -107,9 +113,11 @@ std::vector<picked_line> block_census::pick(sample_rate rate) const {
   for (const kind& k : kinds_) of_service[k.service] += k.lines;
   std::vector<std::vector<std::uint32_t>> groups(groups_of_service * services_.size());
   std::vector<std::vector<std::uint32_t>*> group_of;
+  std::vector<std::uint32_t> unit_events;
   for (const kind& k : kinds_) {
     const std::size_t by_share = k.lines <= of_service[k.service] / rare_share ? 1 : 2;
-    group_of.push_back(&groups[groups_of_service * k.service + (k.is_error() ? 0 : by_share)]);
+    const std::size_t group = groups_of_service * k.service + (k.is_error() ? 0 : by_share);
+    group_of.push_back(k.reports_unit ? &unit_events : &groups[group]);
   }
   const sample_rate of_few{rate.one_in, (rate.at_least + 3) / 4};
   std::vector<picked_line> picked;
@@ -120,6 +128,7 @@ std::vector<picked_line> block_census::pick(sample_rate rate) const {
       groups[i].clear();
     }
   });
+  for (const std::uint32_t index : unit_events) picked.push_back({index});
   return picked;
 }
 
@@ -162,6 +171,7 @@ void block_census::add_sample(const picked_line& picked, std::string_view text) 
   const shaped_lines::line& line = block_.lines[picked.index];
   const kind& k = kinds_[kind_of_[picked.index]];
   service_table& table = *tables_[k.service];
+  if (k.reports_unit) table.count_unit_event(text, grid_.span_of(line.id.ms()));
   sample_text(table, table.admit(line.id, k.number, picked.weight), text,
               block_.sources[line.source].origin.labels, sources_[line.source].labels);
 }
@@ -188,6 +198,7 @@ void overview_table::add_line(const counted_line& line) {
   to.number_facts(facts_of_labels(source.origin.labels), labels);
   to.count_shape(number, span, 1);
   to.count_labels(labels, span, 1, level >= line_level::error ? 1 : 0);
+  if (may_be_unit_event(shape.text)) to.count_unit_event(r.text, span);
   sample_text(to, to.admit(r.id, number, 1), r.text, source.origin.labels, labels);
   note_growth(guessed_row_bytes);
 }
@@ -272,10 +283,22 @@ overview overview_table::to_overview() const {
   all.spans = grid.spans();
   all.range_begin = static_cast<std::uint32_t>(grid.range_first - grid.first);
   all.coarse = service_zeros_ > 0;
+  std::map<std::string, std::vector<std::string>> files;
   for (const auto& [name, table] : services_) {
-    const std::size_t most = std::min(values_max / services_.size(), service_values_max);
-    if (has_room_for(name)) service_overview::append(table, name, most, all);
+    if (has_room_for(name)) files[without_dates(name)].push_back(name);
   }
+  for (const auto& [undated, names] : files) {
+    const std::size_t most = std::min(values_max / services_.size(), service_values_max);
+    if (names.size() == 1) {
+      service_overview::append(services_.at(names.front()), names.front(), most, all);
+      continue;
+    }
+    service_table merged(grid, limits_);
+    for (const std::string& name : names) merged.merge(services_.at(name));
+    service_overview::append(merged, undated, most, all);
+    all.services.back().name_regex = regex_for_any_date(names.back());
+  }
+  std::ranges::sort(all.services, {}, &service_counts::name);
   return all;
 }
 

@@ -8,7 +8,7 @@
 namespace oklog::changes {
 
 // Increment this version whenever the counting rules or the packed table format change.
-inline constexpr std::uint32_t count_rules = 1;
+inline constexpr std::uint32_t count_rules = 2;
 
 // The sampling rates per service and time bucket. Errors and rare patterns are sampled separately.
 struct sample_plan {

@@ -38,6 +38,12 @@ void service_overview::append(const service_table& table, std::string name, std:
   if (out.lacks_shapes)
     out.lacking_level = static_cast<line_level>(std::bit_width(table.lacking_levels_) - 1);
   all.coarse = all.coarse || out.lacks_shapes || table.lacks_values_;
+  for (const auto& [unit, events] : table.units_) {
+    unit_counts& counts = out.units.emplace_back();
+    counts.name = unit;
+    for (std::size_t kind = 0; kind < unit_event_kinds; ++kind)
+      counts.lines.at(kind) = events.at(kind).spread(*table.grid_);
+  }
   maker.add_shapes();
   maker.add_values(values_max);
   maker.add_durations();

@@ -13,6 +13,7 @@ namespace oklog::changes {
 namespace {
 
 constexpr std::uint8_t sample_rank_max = 48;
+constexpr std::size_t units_of_service_max = 1024;
 
 std::size_t halved(std::size_t most, unsigned times, std::size_t least) {
   return std::max(most >> times, least);
@@ -88,6 +89,23 @@ void service_table::count_labels(std::span<const item> labels, std::uint32_t spa
     series.lines.add(span, lines);
     if (errors > 0) series.errors.add(span, errors);
   }
+}
+
+void service_table::count_unit_event(std::string_view text, std::uint32_t span) {
+  const std::optional<unit_event> event = unit_event_in(text);
+  if (!event) return;
+  unit_row events;
+  events.at(static_cast<std::size_t>(event->kind)).add(span, 1);
+  add_unit(event->unit, events);
+}
+
+void service_table::add_unit(std::string_view name, const unit_row& events) {
+  if (units_.size() >= units_of_service_max && !units_.contains(name)) {
+    lacks_values_ = true;
+    return;
+  }
+  unit_row& ours = units_[std::string(name)];
+  for (std::size_t kind = 0; kind < unit_event_kinds; ++kind) ours.at(kind).add(events.at(kind));
 }
 
 // Returns how many extra halvings of the sample this pattern's lines survive (three for errors).
@@ -166,6 +184,10 @@ std::size_t service_table::bytes() const {
     for (const line_series& label : field.of_label)
       sum += label.lines.bytes() + label.errors.bytes();
   }
+  for (const auto& [name, events] : units_) {
+    sum += name.size() + entry_bytes;
+    for (const span_series& lines : events) sum += lines.bytes();
+  }
   return sum;
 }
 
@@ -180,6 +202,7 @@ void service_table::merge(const service_table& other) {
   merge_shape_rows(other, ours);
   for (std::uint32_t i = 0; i < other.fields_.size(); ++i)
     merge_field(other.fields_[i], other.field_text(i), ours);
+  for (const auto& [name, events] : other.units_) add_unit(name, events);
   other.for_samples(
       [&](const sample& line, std::span<const item> items) { merge_sample(line, items, ours); });
 }
@@ -260,6 +283,11 @@ void service_table::pack(std::string& out) const {
       field.of_label[value].errors.pack(*grid_, out);
     }
   }
+  put_varint(out, units_.size());
+  for (const auto& [name, events] : units_) {
+    put_text(out, name);
+    for (const span_series& lines : events) lines.pack(*grid_, out);
+  }
   pack_samples(out);
 }
 
@@ -293,6 +321,7 @@ bool service_table::unpack(bytes_reader& in) {
   for (std::uint64_t left = in.take_varint(); left > 0; --left) {
     if (!unpack_field(in, ours)) return false;
   }
+  if (!unpack_units(in)) return false;
   for (std::uint64_t span = 0; bytes_reader(in).take_varint() != 0;) {
     if (!unpack_sample(in, ours, span)) return false;
   }
@@ -328,6 +357,18 @@ bool service_table::unpack_field(bytes_reader& in, numbering& ours) {
   }
   ours.fields.push_back(field);
   ours.first_values.push_back(ours.values.size());
+  return in.ok();
+}
+
+bool service_table::unpack_units(bytes_reader& in) {
+  for (std::uint64_t left = in.take_varint(); left > 0; --left) {
+    const std::string_view name = take_text(in);
+    unit_row events;
+    for (span_series& lines : events) {
+      if (!lines.unpack(*grid_, in)) return false;
+    }
+    add_unit(name, events);
+  }
   return in.ok();
 }
 

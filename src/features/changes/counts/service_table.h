@@ -1,6 +1,7 @@
 // Holds pass 1's data for one service: exact counts by pattern and label, and a sample of lines.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -57,6 +58,8 @@ class service_table {
   void count_shape(std::uint32_t shape, std::uint32_t span, std::uint64_t lines);
   void count_labels(std::span<const item> labels, std::uint32_t span, std::uint64_t lines,
                     std::uint64_t errors);
+  // Counts the line if it is one of systemd's messages about a failed unit.
+  void count_unit_event(std::string_view text, std::uint32_t span);
   // Returns a sample entry for the line, or nullopt if its rank is too low for the current sample.
   std::optional<sample> admit(const ulid& id, std::uint32_t shape, std::uint32_t weight) const;
   void add_sample(sample line, std::span<const item> items, bool is_request);
@@ -86,6 +89,7 @@ class service_table {
     value_dictionary values = {};
     std::vector<line_series> of_label = {};  // One series for each label value.
   };
+  using unit_row = std::array<span_series, unit_event_kinds>;
   // Maps another table's row numbers to this table's row numbers.
   struct numbering {
     std::vector<std::uint32_t> shapes;
@@ -99,6 +103,7 @@ class service_table {
   std::uint32_t field_number(fact_kind kind, std::string_view name);
   std::uint32_t value_number(std::uint32_t field, std::string_view value);
   void drop_field(std::uint32_t field);
+  void add_unit(std::string_view name, const unit_row& events);
   unsigned favour_of(std::uint32_t shape) const;
   std::uint64_t weight_of(const sample& line) const;
   void drop_rare_shapes(line_level level, std::size_t most);
@@ -109,6 +114,7 @@ class service_table {
   void pack_samples(std::string& out) const;
   bool unpack_shapes(bytes_reader& in, numbering& ours);
   bool unpack_field(bytes_reader& in, numbering& ours);
+  bool unpack_units(bytes_reader& in);
   bool unpack_sample(bytes_reader& in, const numbering& ours, std::uint64_t& span);
 
   // Calls fn(sample, items) for each sampled line that was not dropped when the sample shrank.
@@ -129,6 +135,7 @@ class service_table {
   std::vector<shape_row> shapes_;
   value_dictionary field_keys_;  // Each key is the kind followed by the field's name.
   std::vector<field_row> fields_;
+  std::map<std::string, unit_row, std::less<>> units_;
   std::vector<sample> samples_;
   std::vector<item> items_;
   std::uint8_t thinning_ = 0;        // The lowest rank that is kept.

@@ -6,11 +6,13 @@
 // weight 1.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "features/changes/counts/unit_events.h"
 #include "oklog/query/level.h"
 #include "oklog/query/shape.h"
 
@@ -62,18 +64,36 @@ struct duration_counts {
   std::vector<std::vector<std::uint32_t>> by_value;
 };
 
+// Counts systemd's messages about one unit. These counts are never sampled.
+struct unit_counts {
+  std::string name;
+  std::array<span_counts, unit_event_kinds> lines;
+
+  const span_counts& lines_with(unit_event_kind kind) const {
+    return lines.at(static_cast<std::size_t>(kind));
+  }
+};
+
 struct service_counts {
-  std::string name;   // service_name
+  std::string name;  // service_name
+  // If several dated files were merged (see dated_names.h), this regex matches their names.
+  std::string name_regex;
   span_counts lines;  // May exceed the sum over all patterns if the overview is coarse.
   span_counts errors;
   span_counts sampled;  // The number of lines whose fields were parsed.
   std::vector<shape_counts> shapes;
   std::vector<field_counts> values;  // Sorted by name and value.
   std::vector<duration_counts> durations;
+  std::vector<unit_counts> units;
   // True if patterns up to `lacking_level` were dropped, so none at those levels can be called new.
   bool lacks_shapes = false;
   line_level lacking_level = line_level::none;
   bool is_estimated = false;  // True if the baseline counts are estimates (see skimmed.h).
+
+  // Returns the -where condition that selects the service's lines.
+  std::string condition() const {
+    return name_regex.empty() ? "service_name=" + name : "service_name~" + name_regex;
+  }
 };
 
 struct overview {
@@ -96,6 +116,7 @@ struct probe {
   std::uint64_t from_ms = 0;
   std::uint64_t to_ms = 0;     // excluded
   std::size_t lines_kept = 1;  // At most `probe_lines_max`.
+  std::string search = {};     // A further search, which may be empty.
 };
 
 struct line_value {

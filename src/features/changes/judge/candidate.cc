@@ -3,7 +3,6 @@
 #include <cmath>
 
 #include "features/changes/judge/clues.h"
-#include "oklog/query/derived_labels.h"
 
 namespace oklog::changes {
 
@@ -58,7 +57,8 @@ candidate make_candidate(finding_kind kind, const scene& all, const service_scen
 
 line_level gravity_of(const shape_counts& shape) {
   const bool unmarked = shape.level == line_level::none && !shape.is_access;
-  return unmarked && tells_of_failure(shape.text) ? line_level::warn : shape.level;
+  const bool fails = unmarked && tells_of_failure(shape.text) && !is_statistic(shape.text);
+  return fails ? line_level::warn : shape.level;
 }
 
 bool is_plain_request(const shape_counts& shape) {
@@ -96,9 +96,7 @@ bool is_due_to_debug(const shift& change, const span_sums& debug, const span_sum
 
 line_choice choice_of(const scene& all, const service_scene* service, stretch spans) {
   line_choice choice;
-  if (service != nullptr) {
-    choice.where.push_back(std::string(service_name_label) + "=" + service->counts->name);
-  }
+  if (service != nullptr) choice.where.push_back(service->counts->condition());
   choice.from = all.time_of(spans.begin);
   choice.to = all.time_of(spans.end) - std::chrono::milliseconds(1);
   return choice;
@@ -112,7 +110,8 @@ probe probe_of(const line_choice& choice) {
   return {.where = choice.where,
           .extract = choice.extract,
           .from_ms = static_cast<std::uint64_t>(unix_ms(choice.from)),
-          .to_ms = static_cast<std::uint64_t>(unix_ms(choice.to)) + 1};
+          .to_ms = static_cast<std::uint64_t>(unix_ms(choice.to)) + 1,
+          .search = choice.search};
 }
 
 }  // namespace oklog::changes

@@ -1,5 +1,6 @@
 #include "features/changes/judge/clues.h"
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -99,6 +100,19 @@ bool tells_of_failure(std::string_view text) {
       text,
       "err fail exception panic fatal crash cannot could unable denied refus reject timeout timed "
       "invalid exceed exhaust corrupt deadlock abort kill oom segfault unavailable unreachable");
+}
+
+bool is_statistic(std::string_view pattern) {
+  pattern = pattern.substr(0, pattern.rfind(" pid=<*>"));  // The journal input appends this.
+  if (pattern.starts_with("# ")) return pattern.find(' ', 2) == pattern.npos;
+  const bool has_number = pattern.ends_with(":<*>") || pattern.ends_with("=<*>");
+  return has_number && pattern.find_first_of(" \n") == pattern.npos &&
+         pattern.find(':') != pattern.npos;
+}
+
+bool is_wordless(std::string_view pattern) {
+  pattern = pattern.substr(0, pattern.rfind(" pid=<*>"));
+  return std::ranges::none_of(pattern, [](char c) { return is_letter(c) || (c & 0x80) != 0; });
 }
 
 bool tells_of_failed_call(std::string_view text) {

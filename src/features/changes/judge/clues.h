@@ -20,6 +20,10 @@ bool tells_of_change(std::string_view text);
 // Deprecation notices mention options and upgrades, but do not report that anything changed.
 bool tells_of_deprecation(std::string_view text);
 bool tells_of_failure(std::string_view text);
+// Returns true for a pattern from a dump of counters, such as "rejected_calls:<*>" or "# Errors".
+bool is_statistic(std::string_view pattern);
+// Returns true if the pattern has only numbers and punctuation, as the lines of a memory dump do.
+bool is_wordless(std::string_view pattern);
 bool tells_of_failed_call(std::string_view text);
 // Returns true if the text describes a call that received an error response.
 bool tells_of_bad_answer(std::string_view text);

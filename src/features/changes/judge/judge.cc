@@ -1,6 +1,8 @@
 #include "features/changes/judge/judge.h"
 
+#include "features/changes/judge/clues.h"
 #include "features/changes/judge/details.h"
+#include "features/changes/judge/failed_units.h"
 #include "features/changes/judge/just_before.h"
 #include "features/changes/judge/more_lines.h"
 #include "features/changes/judge/new_errors.h"
@@ -39,6 +41,18 @@ void append_found(std::vector<T>& all, std::vector<T> more) {
   std::move(more.begin(), more.end(), std::back_inserter(all));
 }
 
+// Returns true if the candidate is a burst of lines that mean nothing by themselves.
+bool is_memory_dump(const candidate& c) {
+  if (c.shapes.empty() || !is_wordless(c.facts.pattern)) return false;
+  return std::ranges::count_if(c.facts.counts, [](std::uint64_t lines) { return lines > 0; }) < 5;
+}
+
+// Returns true if the candidate covers lines that find_failed_units() evaluates.
+bool is_about_unit_events(const candidate& c) {
+  return !c.shapes.empty() && !c.service->counts->units.empty() &&
+         may_be_unit_event(c.facts.pattern);
+}
+
 std::vector<candidate> all_candidates(const scene& all) {
   std::vector<candidate> found = find_places(all);
   append_found(found, find_general_silence(all));
@@ -54,6 +68,9 @@ std::vector<candidate> all_candidates(const scene& all) {
     if (is_blip && c.service != nullptr && c.service->counts->is_estimated) c.demote(merit::faint);
   }
   add_new_errors(all, found);
+  std::erase_if(found, is_memory_dump);
+  std::erase_if(found, is_about_unit_events);
+  append_found(found, find_failed_units(all));
   return found;
 }
 

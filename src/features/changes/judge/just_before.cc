@@ -156,6 +156,7 @@ double interest_for(const sighting& seen, const finding& f, duration step) {
   const duration ahead = f.since - e.at;
   // Allow one bucket of tolerance, because only a new pattern has an exact start time.
   if (ahead < (f.kind == finding_kind::new_lines ? duration::zero() : -step)) return 0;
+  if (f.kind == finding_kind::failed && ahead <= duration::zero()) return 0;
   if (!e.name.empty()) {
     if (e.service == f.service) return ahead <= own_version_within ? 2 * interest_min : 0;
     return ahead <= any_event_within ? interest_min + relation_interest : 0;

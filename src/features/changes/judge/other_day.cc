@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "features/changes/counts/dated_names.h"
+
 namespace oklog::changes {
 namespace {
 
@@ -22,6 +24,7 @@ class service_joiner {
  public:
   void add(const service_counts& day, const day_placement& place) {
     joined_.name = day.name;
+    joined_.name_regex = day.name_regex;
     joined_.lacks_shapes |= day.lacks_shapes;
     joined_.lacking_level = std::max(joined_.lacking_level, day.lacking_level);
     place.copy(day.lines, joined_.lines);
@@ -41,6 +44,12 @@ class service_joiner {
       place.copy(v.lines, joined_.values[at->second].lines);
       place.copy(v.errors, joined_.values[at->second].errors);
       values.push_back(at->second);
+    }
+    for (const unit_counts& unit : day.units) {
+      const auto [at, added] = units_.try_emplace(unit.name, units_.size());
+      if (added) joined_.units.push_back({unit.name, {}});
+      for (std::size_t kind = 0; kind < unit_event_kinds; ++kind)
+        place.copy(unit.lines.at(kind), joined_.units[at->second].lines.at(kind));
     }
     for (const duration_counts& d : day.durations) add_durations(d, place, shapes, values);
   }
@@ -78,6 +87,7 @@ class service_joiner {
   std::map<std::pair<pattern_id, line_level>, std::size_t> shapes_;
   std::map<std::pair<std::string, std::string>, std::size_t> values_;
   std::map<std::tuple<std::string, std::string, bool>, std::size_t> durations_;
+  std::map<std::string, std::size_t> units_;
 };
 
 }  // namespace
@@ -95,9 +105,11 @@ overview join_days(const overview& earlier, const overview& today) {
         std::max(*earlier.stored_from_ms, earlier.begin_ms) - earlier.begin_ms + joined.begin_ms;
   }
   std::map<std::string, service_joiner> services;
-  for (const service_counts& s : earlier.services) services[s.name].add(s, {0, 0, joined.spans});
+  for (const service_counts& s : earlier.services) {
+    services[without_dates(s.name)].add(s, {0, 0, joined.spans});
+  }
   for (const service_counts& s : today.services) {
-    services[s.name].add(s, {from, earlier.spans, joined.spans});
+    services[without_dates(s.name)].add(s, {from, earlier.spans, joined.spans});
   }
   for (auto& [name, service] : services) joined.services.push_back(service.take());
   return joined;

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "features/changes/judge/clues.h"
+#include "features/changes/judge/failed_units.h"
 #include "features/changes/judge/folding.h"
 
 namespace oklog::changes {
@@ -18,6 +19,10 @@ constexpr std::size_t symptoms_max = 8;
 // Evidence is capped at these values, because higher values only indicate that a service is busy.
 constexpr double telling_evidence_max = 300;
 constexpr double telling_slow_evidence_max = 40;
+// A crash ranks above any change in one service's lines. A unit that exited with an error may be a
+// minor job, so it ranks below a flood of new errors.
+constexpr double killed_unit_score = 35;
+constexpr double failed_unit_score = 24;
 
 double weight_of_kind(const candidate& c) {
   const finding& f = c.facts;
@@ -37,6 +42,8 @@ double weight_of_kind(const candidate& c) {
 
 double score_of_candidate(const candidate& c) {
   const finding& f = c.facts;
+  if (f.kind == finding_kind::failed)
+    return c.gravity == line_level::fatal ? killed_unit_score : failed_unit_score;
   double score = weight_of_kind(c) *
                  std::log(std::clamp(c.change.evidence, evidence_min,
                                      f.slower ? telling_slow_evidence_max : telling_evidence_max));
@@ -52,6 +59,23 @@ void sort_by_score(std::vector<candidate>& found) {
     // Among equals, the earlier one is more likely to be the cause.
     return std::tie(a.facts.score, b.facts.since) > std::tie(b.facts.score, a.facts.since);
   });
+}
+
+// Ranks each silence that still lasts above the new kinds of lines that are no more certain than
+// it.
+void prefer_lasting_silence(std::vector<candidate>& found) {
+  for (candidate& silent : found) {
+    if (silent.facts.kind != finding_kind::silent || silent.change.over) continue;
+    if (silent.worth == merit::faint) continue;
+    const double own_score = silent.facts.score;  // This preserves the order among silences.
+    for (const candidate& c : found) {
+      const bool is_new_kind = c.facts.kind == finding_kind::new_lines &&
+                               c.facts.level < line_level::warn && c.gravity < line_level::error;
+      if (is_new_kind && c.worth <= silent.worth)
+        silent.facts.score = std::max(silent.facts.score, c.facts.score + own_score / 100);
+    }
+  }
+  sort_by_score(found);
 }
 
 // One silent pod is insignificant, but a host that goes silent in several services is reported.
@@ -88,6 +112,7 @@ class symptom_sorter {
 
   // Returns the index of each candidate's parent, or its own index.
   std::vector<std::size_t> find_heads() && {
+    for (std::size_t i = 0; i < found_.size(); ++i) fold_under_failed_unit(i);
     for (std::size_t i = 0; i < found_.size(); ++i) fold_failed_call(i);
     for (std::size_t i = 0; i < found_.size(); ++i) fold_silence_around(i);
     for (std::size_t i = 0; i < found_.size(); ++i) fold_echo(i);
@@ -98,6 +123,13 @@ class symptom_sorter {
   void fold(std::size_t symptom, std::size_t under) {
     const std::size_t head = heads_[under];
     std::replace(heads_.begin(), heads_.end(), symptom, head);
+  }
+
+  void fold_under_failed_unit(std::size_t i) {
+    for (std::size_t j = 0; j < found_.size() && heads_[i] == i; ++j) {
+      if (found_[j].facts.kind == finding_kind::failed && belongs_to_failure(found_[i], found_[j]))
+        fold(i, j);
+    }
   }
 
   void fold_failed_call(std::size_t i) {
@@ -134,6 +166,7 @@ class symptom_sorter {
   }
 
   void fold_echo(std::size_t i) {
+    if (found_[i].facts.kind == finding_kind::failed) return;
     for (std::size_t j = 0; j < i && heads_[i] == i; ++j) {
       if (is_cause_[i] && found_[j].facts.kind != finding_kind::place) continue;
       if (heads_[j] == i || found_[heads_[j]].worth < found_[i].worth) continue;
@@ -168,7 +201,8 @@ std::vector<candidate> fold_symptoms(std::vector<candidate> found) {
     if (repeats_symptom(found[i].facts, head)) continue;
     head.score = std::max(head.score, found[i].facts.score);
     finding& symptom = head.symptoms.emplace_back(std::move(found[i].facts));
-    if (head.just_before.empty() && symptom.since <= head.since)
+    if (head.just_before.empty() && symptom.since <= head.since &&
+        head.kind != finding_kind::failed)
       head.just_before = symptom.just_before;
     symptom.just_before.clear();
   }
@@ -240,8 +274,10 @@ std::vector<candidate> shortlist(std::vector<candidate> found) {
 
 std::vector<finding> rank_and_fold(std::vector<candidate> found) {
   score_all(found);
+  prefer_lasting_silence(found);
   std::vector<candidate> heads = fold_symptoms(found);
   discount_repeats(heads);
+  prefer_lasting_silence(heads);
   const bool any_solid = std::any_of(heads.begin(), heads.end(),
                                      [](const candidate& c) { return c.worth == merit::solid; });
   std::vector<finding> shown;

@@ -56,6 +56,20 @@ bool has_successor(const service_scene& s, const shift& fall, line_level level) 
   return false;
 }
 
+// Returns true if the lines continue under another service name, as they do when an agent stops
+// naming services after their files or interpreters.
+bool was_renamed(const scene& all, const service_scene& s, const shift& fall) {
+  return std::ranges::any_of(all.services, [&](const service_scene& other) {
+    return std::ranges::any_of(other.counts->values, [&](const field_counts& value) {
+      if (!value.is_label || (value.name != "source" && value.name != "app")) return false;
+      if (value.value != s.counts->name) return false;
+      const span_sums lines(value.lines);
+      return lines.in(fall.usual) < lines.in(fall.spans) &&
+             lines.in(fall.spans) * 2 >= fall.expected;
+    });
+  });
+}
+
 void find_silent_patterns(const scene& all, const service_scene& s, std::vector<candidate>& found) {
   for (std::size_t i = 0; i < s.shapes.size(); ++i) {
     const shape_counts& shape = s.counts->shapes[i];
@@ -105,6 +119,7 @@ std::vector<candidate> find_silence(const scene& all, const service_scene& servi
   const stretch usual = service.times.usual;
   if (service.is_new || service.errors.in(usual)*2 > service.lines.in(usual)) return {};
   const auto fall = find_fall(service.lines, all.slack_time, service.times);
+  if (fall && was_renamed(all, service, *fall)) return {};
   if (fall && !lost_only_debug(*fall, service.lines, service.debug, all.slack_time)) {
     candidate c = silent_candidate(all, &service, *fall, service.lines);
     // A service that appeared recently and then stopped may just be a finished job.

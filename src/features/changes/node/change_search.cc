@@ -41,6 +41,7 @@ result<query> all_of_its_topics(const query& q) {
 result<query> query_of_probe(const query& q, const changes::probe& wanted) {
   parameters params = to_parameters(q);
   for (const std::string& condition : wanted.where) params.emplace_back("where", condition);
+  if (!wanted.search.empty()) params.emplace_back("search", wanted.search);
   if (!wanted.extract.empty() && std::ranges::count(q.extracted.patterns(), wanted.extract) == 0) {
     params.emplace_back("extract", wanted.extract);
   }
@@ -208,12 +209,12 @@ env::awaitable<result<>> change_search::survey_all(changes::baseline against) {
 // Recounts one service without estimates. Returns false if its labels do not select all of its
 // lines, for example because the service's name comes from a field in the text.
 env::awaitable<result<bool>> change_search::count_fully(const std::string& service) {
+  const auto rough = std::ranges::find(now_.services, service, &changes::service_counts::name);
   changes::probe its_streams;
-  its_streams.where.push_back(service_of_stream() + "=" + service);
+  its_streams.where.push_back(std::string(derived_scope) + rough->condition());
   const result<query> q = query_of_probe(q_, its_streams);
   if (!q) co_return false;
   CO_TRY_LET(changes::overview full, co_await survey(*q, grid_, plan_, false));
-  const auto rough = std::ranges::find(now_.services, service, &changes::service_counts::name);
   const auto exact = std::ranges::find(full.services, service, &changes::service_counts::name);
   const auto total = [](const auto& s) { return std::reduce(s->lines.begin(), s->lines.end()); };
   if (exact == full.services.end() || total(exact) < total(rough)) co_return false;
@@ -242,6 +243,7 @@ std::set<std::string> change_search::estimated_in(
   for (const changes::finding& f : findings) {
     names.insert(f.service);
     names.insert(f.services.begin(), f.services.end());
+    names.insert(f.reporters.begin(), f.reporters.end());
     names.merge(estimated_in(f.symptoms));
     for (const changes::earlier_event& event : f.just_before) names.insert(event.service);
   }

@@ -13,7 +13,7 @@ namespace oklog::changes {
 namespace {
 
 constexpr std::size_t example_sent_max = 4096;
-constexpr std::array finding_kind_words{"new", "more", "silent", "slower", "place"};
+constexpr std::array finding_kind_words{"new", "more", "silent", "slower", "place", "failed"};
 constexpr std::array history_state_words{"enough", "shortened", "too_little"};
 
 constexpr json_struct slowdown_json([](auto& f, auto& s) {

@@ -66,6 +66,8 @@ std::string title_text(const finding& f) {
       return silence_title(f);
     case finding_kind::slower:
       return f.name.empty() || f.name == "_pattern" ? "slower" : "slower for " + value;
+    case finding_kind::failed:
+      return f.level == line_level::fatal ? "crashed" : "failed";
     case finding_kind::place:
       break;
   }

@@ -18,6 +18,7 @@ const titles: Record<string, string> = {
   "silent error": text("fell silent"),
   "slower warn": text("slower"),
   "place error": text("errors are concentrated"),
+  "failed error": text("the unit failed"),
 };
 
 const minuteOf = (ms: number) => moment(ms).slice(0, -3).slice(-11); // This omits the year.
