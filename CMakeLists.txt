@@ -11,6 +11,7 @@ include(cmake/precompiled.cmake)
 include(cmake/modules.cmake)
 include(cmake/tiers.cmake)
 include(cmake/cold.cmake)
+include(cmake/formats.cmake)
 
 # The core, lowest first. scripts/lint_layers.py holds the same table and is a test.
 oklog_module(base    LIBS PkgConfig::xxhash prometheus-cpp::core nlohmann_json::nlohmann_json)

@@ -24,7 +24,10 @@ class format_set {
   // Adds custom formats. Fails with `invalid` if there are more than `custom_formats_max`, if a name
   // repeats, or if it belongs to a built-in format.
   static result<format_set> make(std::vector<format_ptr> custom);
+  // Has exactly these formats, which may have built-in names. custom() returns all of them.
+  static format_set only(std::vector<format_ptr> formats);
 
+  bool has_builtin() const { return has_builtin_; }  // False for the result of only().
   std::span<const format_ptr> custom() const;  // Sorted by name.
   std::vector<format_ptr> all() const;         // The custom formats come first.
   // Returns null if no format has this name.
@@ -34,6 +37,7 @@ class format_set {
 
  private:
   std::shared_ptr<const std::vector<format_ptr>> custom_;
+  bool has_builtin_ = true;
 };
 
 // Decides which format applies to each stream.

@@ -1,0 +1,25 @@
+name: mysql-error
+description: The error log of MySQL and MariaDB
+service: mysql
+hints: [mysql, mariadb]
+entries:
+  - '{time:2027-01-02T} {thread:number} [{level}] [MY-{_:number}] [{logger:word}] {message}'
+  - '{time:2027-01-02} {thread:number} [{level:Note|Warning}] {message}'
+  - layout: '{time:2027-01-02} {thread:number} [{level:ERROR|System}] {message}'
+    common: true
+  # The report of a crash begins with the timestamp of older versions.
+  - '{time:270102 } [{level:Note|Warning|ERROR}] {message}'
+fields:
+  - "Access denied for user '{user}'@'{client}'"
+  - "to database '{database}'"
+  - "to db: '{database}' user: '{user}' host: '{client}'"
+levels: {System: info}
+samples:
+  - text: "2027-01-02 12:46:28 14 [Warning] Access denied for user 'crm'@'10.0.0.5' (using password: YES)"
+    expect: {level: warn, user: crm, client: 10.0.0.5}
+  - text: |
+      270102 12:47:06 [ERROR] /usr/sbin/mariadbd got signal 11 ;
+      Sorry, we probably made a mistake, and this is a bug.
+    expect: {level: error}
+  - text: '2027-01-02T11:43:05.123456Z 0 [System] [MY-010931] [Server] /usr/sbin/mysqld: ready for connections.'
+    expect: {level: info, logger: Server}

@@ -1,0 +1,41 @@
+// The compiled contents of a log format.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "oklog/query/formats/log_format.h"
+#include "query/formats/format_pattern.h"
+
+namespace oklog {
+
+struct format_rule {
+  format_pattern pattern;
+  // If the layout has several lines, this matches its first line, and `following` counts the
+  // others.
+  std::optional<format_pattern> first_line = std::nullopt;
+  std::size_t following = 0;
+  line_level level = line_level::none;
+  bool common = false;
+  int line = 0;  // The position in the YAML.
+};
+
+struct format_rules {
+  std::string name;
+  std::string description;
+  std::string service;
+  std::vector<std::string> hints;     // In lower case.
+  std::vector<std::string> programs;  // The names in the syslog headers that may precede a line.
+  bool multiline = true;
+  std::vector<format_rule> entries;
+  std::vector<format_rule> continuations;
+  std::vector<format_rule> fields;
+  level_aliases levels;
+
+  std::string text;
+  std::string definition;
+  std::vector<std::string> field_names;
+};
+
+}  // namespace oklog

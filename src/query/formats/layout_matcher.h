@@ -1,0 +1,16 @@
+// Matches the parts of a layout against a text. A placeholder takes the shortest text with which
+// the remaining parts match. The matcher gives up after it has examined each byte a few times.
+#pragma once
+
+#include <span>
+
+#include "query/formats/format_pattern.h"
+
+namespace oklog {
+
+// Matches from the start of the text to the end of a line.
+bool match_layout(std::span<const layout_part> parts, pattern_match& state);
+// Finds the first match anywhere. REQUIRES: the first part is a literal that is not only spaces.
+bool search_layout(std::span<const layout_part> parts, pattern_match& state);
+
+}  // namespace oklog

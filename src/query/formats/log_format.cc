@@ -1,0 +1,206 @@
+#include "oklog/query/formats/log_format.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "oklog/base/ascii.h"
+#include "oklog/base/text.h"
+#include "oklog/query/field_heads.h"
+#include "query/formats/format_rules.h"
+
+namespace oklog {
+namespace {
+
+// Accepts "10.0.0.1:443", "[::1]:443" and PostgreSQL's "10.0.0.1(443)".
+std::string_view client_without_port(std::string_view client) {
+  if (client.starts_with('[')) return client.substr(1, client.find(']') - 1);
+  if (client.ends_with(')')) return client.substr(0, client.find('('));
+  const std::size_t colon = client.find(':');
+  const bool has_port = colon != client.npos && all_digits(client.substr(colon + 1));
+  return has_port ? client.substr(0, colon) : client;
+}
+
+// Reduces a URL such as "http://10.0.0.7:9200/search" or "fastcgi://unix:/run/php.sock:/a".
+std::string_view upstream_without_path(std::string_view upstream) {
+  constexpr std::string_view socket = "unix:";
+  const std::size_t scheme = upstream.find("://");
+  if (scheme != upstream.npos && scheme < upstream.find('/')) upstream.remove_prefix(scheme + 3);
+  if (upstream.starts_with('/')) return upstream;
+  if (upstream.starts_with(socket)) return upstream.substr(0, upstream.find(':', socket.size()));
+  upstream = upstream.substr(0, upstream.find_first_of("/?"));
+  return upstream.substr(upstream.rfind('@') + 1);
+}
+
+// Removes the " pid=12" or " pid=12 level=warn" that the journal input appends.
+std::string_view without_journal_fields(std::string_view text) {
+  constexpr std::size_t appended_bytes_max = 32;
+  const std::size_t from = text.size() - std::min(text.size(), appended_bytes_max);
+  const std::size_t at = text.find(" pid=", from);
+  if (at == text.npos) return text;
+  std::string_view rest = text.substr(at + 1);
+  const bool is_pid = all_digits(take_until(rest, ' ').substr(4));
+  const bool is_end = rest.empty() || (rest.starts_with("level=") && rest.find(' ') == rest.npos);
+  return is_pid && is_end ? text.substr(0, at) : text;
+}
+
+// Returns the part of the text that the patterns see, or nullopt if another program wrote it.
+std::optional<std::string_view> format_subject(const format_rules& rules, std::string_view text) {
+  if (rules.programs.empty()) return text;
+  const std::optional<syslog_head> head = syslog_head_of(text);
+  if (head && std::ranges::count(rules.programs, head->app) == 0) return std::nullopt;
+  return trim_left(head ? head->rest : text, " ");
+}
+
+void add_format_field(format_entry& entry, std::string_view name, std::string_view value) {
+  if (!value.empty() && value != "-" && entry.find(name).empty()) {
+    entry.fields.push_back({name, value});
+  }
+}
+
+void set_format_level(format_entry& entry, line_level level) {
+  if (entry.level != line_level::none) return;
+  entry.level = level;
+  add_format_field(entry, "level", name(level));
+}
+
+void add_captures(const format_rule& rule, const format_pattern& pattern,
+                  const pattern_match& state, std::string_view wanted, format_entry& entry) {
+  set_format_level(entry, rule.level);
+  for (std::size_t i = 0; i < pattern.captures().size(); ++i) {
+    const pattern_capture& capture = pattern.captures()[i];
+    const std::string_view name = capture.name;
+    if (!wanted.empty() && name != wanted) continue;
+    const std::string_view value = trim(state.value(i));
+    if (value.empty()) continue;
+    if (name == "time") {
+      entry.time = value;
+    } else if (name == "level") {
+      set_format_level(entry, level_in_format(state.levels, value));
+    } else if (name == "client") {
+      add_format_field(entry, name, client_without_port(value));
+    } else if (name == "upstream") {
+      add_format_field(entry, name, upstream_without_path(value));
+    } else {
+      add_format_field(entry, name,
+                       capture.unit.empty() ? value : entry.texts.joined(value, capture.unit));
+    }
+  }
+}
+
+// Matches the start of an entry, or else a line that was stored apart from the rest of its entry.
+bool read_entry_start(const format_rules& rules, pattern_match& state, std::string_view wanted,
+                      format_entry& entry) {
+  const auto reads = [&](const format_rule& rule, const format_pattern& pattern) {
+    if (!pattern.match(state)) return false;
+    add_captures(rule, pattern, state, wanted, entry);
+    return true;
+  };
+  const auto whole = [&](const format_rule& rule) { return reads(rule, rule.pattern); };
+  const auto first_line = [&](const format_rule& rule) {
+    return rule.first_line && reads(rule, *rule.first_line);
+  };
+  return std::ranges::any_of(rules.entries, whole) ||
+         std::ranges::any_of(rules.continuations, whole) ||
+         std::ranges::any_of(rules.entries, first_line);
+}
+
+bool can_add_field(const format_rule& rule, std::string_view wanted, const format_entry& entry) {
+  const auto is_missing = [&](std::string_view name) {
+    return (wanted.empty() || name == wanted) && entry.find(name).empty();
+  };
+  return (rule.level != line_level::none && is_missing("level")) ||
+         std::ranges::any_of(rule.pattern.captures(), is_missing, &pattern_capture::name);
+}
+
+}  // namespace
+
+std::string_view format_entry::find(std::string_view name) const {
+  const auto found = std::ranges::find(fields, name, &format_field::name);
+  return found != fields.end() ? found->value : std::string_view();
+}
+
+log_format::log_format(std::unique_ptr<const format_rules> rules) : rules_(std::move(rules)) {}
+log_format::~log_format() = default;
+
+const std::string& log_format::name() const {
+  return rules_->name;
+}
+const std::string& log_format::description() const {
+  return rules_->description;
+}
+const std::string& log_format::service() const {
+  return rules_->service;
+}
+const std::string& log_format::text() const {
+  return rules_->text;
+}
+const std::string& log_format::definition() const {
+  return rules_->definition;
+}
+bool log_format::is_syslog() const {
+  return !rules_->programs.empty();
+}
+bool log_format::is_multiline() const {
+  return rules_->multiline;
+}
+std::span<const std::string> log_format::field_names() const {
+  return rules_->field_names;
+}
+
+bool log_format::has_field(std::string_view name) const {
+  return std::ranges::find(rules_->field_names, name) != rules_->field_names.end();
+}
+
+bool log_format::is_hinted_by(std::string_view source) const {
+  const std::string folded = fold_ascii(source);
+  return std::ranges::any_of(
+      rules_->hints, [&](const std::string& hint) { return folded.find(hint) != folded.npos; });
+}
+
+bool log_format::read(std::string_view text, format_entry& entry, std::string_view wanted) const {
+  entry.time = {};
+  entry.level = line_level::none;
+  entry.fields.clear();
+  entry.texts.clear();
+  const std::optional<std::string_view> subject =
+      format_subject(*rules_, without_journal_fields(entry.texts.uncoloured(text)));
+  if (!subject) return false;
+  pattern_match state(*subject, rules_->levels);
+  if (!read_entry_start(*rules_, state, wanted, entry)) return false;
+  if (is_syslog())
+    add_format_field(entry, "message", trim(subject->substr(0, subject->find('\n'))));
+  for (const format_rule& rule : rules_->fields) {
+    if (can_add_field(rule, wanted, entry) && rule.pattern.match(state)) {
+      add_captures(rule, rule.pattern, state, wanted, entry);
+    }
+  }
+  return true;
+}
+
+line_fit log_format::fit(std::string_view line) const {
+  if (line.find('\x1b') != line.npos) {
+    thread_local field_texts uncoloured_lines;
+    uncoloured_lines.clear();
+    line = uncoloured_lines.uncoloured(line);
+  }
+  const std::optional<std::string_view> subject = format_subject(*rules_, line);
+  if (!subject) return {};
+  pattern_match state(*subject, rules_->levels);
+  const auto matches = [&](const format_rule& rule) { return rule.pattern.match(state); };
+  if (std::ranges::any_of(rules_->continuations, matches)) {
+    return {.fits = line_fit::role::continues_entry};
+  }
+  for (const format_rule& rule : rules_->entries) {
+    const format_pattern& pattern = rule.first_line ? *rule.first_line : rule.pattern;
+    if (!pattern.match(state)) continue;
+    line_fit found{line_fit::role::begins_entry, rule.common, rule.following, pattern.strength()};
+    for (std::size_t i = 0; i < pattern.captures().size(); ++i) {
+      if (pattern.captures()[i].name == "time") found.time = state.value(i);
+    }
+    return found;
+  }
+  return {};
+}
+
+}  // namespace oklog
