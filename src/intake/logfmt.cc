@@ -80,14 +80,19 @@ field_reader& sent_level_reader() {
   return reader;
 }
 
+// A push must keep the text that version 5 of `field_rules` gave it.
+line_level level_in_version_5(std::string_view message) {
+  return added_formats::without([&] { return sent_level_reader().level(message); }, 5);
+}
+
 // Appends `sent_level_key` only if that corrects the line's level, because all other lines must
 // keep the text that earlier versions stored.
 void correct_level(std::string& fields, std::string_view message, line_level sent) {
-  field_reader& reader = sent_level_reader();
-  if (sent == line_level::none || message.starts_with('{') || reader.level(message) == sent) return;
+  if (sent == line_level::none || message.starts_with('{')) return;
+  if (level_in_version_5(message) == sent) return;
   std::string more = fields;
   append_field(more, sent_level_key, name(sent));
-  if (reader.level(with_fields(message, more)) == sent) fields = std::move(more);
+  if (level_in_version_5(with_fields(message, more)) == sent) fields = std::move(more);
 }
 
 }  // namespace
@@ -95,8 +100,10 @@ void correct_level(std::string& fields, std::string_view message, line_level sen
 void append_sent_level(std::string& fields, std::string_view message, line_level sent,
                        bool may_be_default) {
   field_reader& reader = sent_level_reader();
-  const auto [own, earlier] =
-      added_formats::with_and_without([&] { return reader.level(message); });
+  const auto read = [&] {
+    return added_formats::with_and_without([&] { return reader.level(message); });
+  };
+  const auto [own, earlier] = added_formats::without(read, 5);
   if (earlier == line_level::none) return append_field(fields, "level", name(sent));
   if (own == sent || (own != line_level::none && may_be_default)) return;
   // A failed request keeps the level that its status implies.

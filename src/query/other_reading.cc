@@ -96,6 +96,8 @@ std::uint32_t oldest_rules_for(const query& q) {
   const auto add = [&oldest](const field_condition* c) {
     if (c != nullptr && may_be_inferred_service(c->name()))
       oldest = std::max(oldest, inferred_service_rules);
+    // Since version 6, a pattern also selects the entries that have its message on a later line.
+    if (c != nullptr && c->name().is_pattern()) oldest = std::max(oldest, 6U);
     if (c == nullptr || !c->name().asks_text() || c->name().is_computed()) return;
     oldest = std::max(oldest, oldest_rules_for(c->name().name()));
   };

@@ -157,6 +157,14 @@ struct file_summaries::directory {
   std::deque<place> places;  // Sorted by name.
 };
 
+file_summaries::file_summaries(std::shared_ptr<data_file> file, const store_footer& footer)
+    : file_(std::move(file)), index_(footer.summaries), blocks_(footer.blocks.size()) {
+  text_records_.reserve(blocks_);
+  for (const auto& block : footer.blocks) {
+    text_records_.push_back(block.header.columnar ? 0 : block.header.records);
+  }
+}
+
 template <class T>
 result<T> file_summaries::noted(result<T> outcome) const {
   if (!outcome) file_->doubt(outcome.error().what);
@@ -221,6 +229,26 @@ result<summary_page_ptr> file_summaries::find(std::string_view name) const {
   if (at == names->places.end() || at->name != name)
     return summary_page_ptr(names, &names->of_other_names);
   return at->page.get(any, [&] { return kept(read_page(*names, *at), &summary_page::table_); });
+}
+
+result<summary_page_ptr> file_summaries::find_line_levels() const {
+  const auto load = [this]() -> result<summary_page_ptr> {
+    auto page = std::make_shared<summary_page>();
+    TRY_LET(page->original_, find("level"));
+    page->every_name_ = page->original_->every_name_;
+    page->values_ = page->original_->values_;
+    page->entries_.reserve(blocks_);
+    for (std::uint32_t block = 0; block < blocks_; ++block) {
+      const summary_page::entry& entry = page->original_->of(block);
+      page->entries_.push_back(entry.lines >= text_records_[block] ? entry : summary_page::entry());
+      page->entries_.back().block = block;
+    }
+    summary_page_ptr finished = std::move(page);
+    const std::size_t bytes = blocks_ * sizeof(summary_page::entry);
+    if (file_->indexes) file_->indexes->keep(finished, bytes, file_);
+    return finished;
+  };
+  return line_levels_.get([](const auto&) { return true; }, load);
 }
 
 result<loaded_summaries> file_summaries::load() const {

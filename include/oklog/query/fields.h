@@ -25,15 +25,28 @@ inline constexpr std::size_t fields_max = 10'000;         // The most fields lis
 
 // The version of the parsing rules. Results may be cached or merged between nodes only within one
 // version. Increase this number whenever a line's fields or level may change.
-inline constexpr std::uint32_t field_rules = 5;
+inline constexpr std::uint32_t field_rules = 6;
+
+// The `path` of a request without its query. It is derived from `path` whenever it is read, so
+// surveys and summaries never include it.
+inline constexpr std::string_view url_path_field = "url_path";
+inline std::string_view without_url_query(std::string_view path) {
+  return path.substr(0, path.find('?'));
+}
 
 // Returns the oldest version of the rules that reads this field as the current version does.
 inline std::uint32_t oldest_rules_for(std::string_view name) {
-  return name == "level" || without_wrappers(name) == "client" ? 5 : 4;
+  if (name == "level" || without_wrappers(name) == url_path_field) return 6;
+  return without_wrappers(name) == "client" ? 5 : 4;
 }
 // Returns true if a column or summary that was written under `rules` is valid for this field.
 inline bool is_valid_for(std::string_view name, std::uint32_t rules) {
   return rules >= oldest_rules_for(name) && rules <= field_rules;
+}
+// Returns true if levels that were stored under `rules` are valid except for records that have
+// several lines and no stored level. Columnar blocks never contain records of several lines.
+inline bool has_valid_line_levels(std::uint32_t rules) {
+  return rules == 5 || is_valid_for("level", rules);
 }
 
 // A field that holds every line's pattern (shape.h). Conditions refer to patterns by their IDs.
@@ -53,6 +66,7 @@ inline record_origin origin_of(const record_view& r) {
 
 // Selects the form of `pattern_field`. `shown` is the text for users, and `whole` is the full
 // pattern for comparison with IDs. `whole_and_old` also has the pattern under `old_shape_rules`.
+// If the message is not on an entry's first line, both also have the pattern of that first line.
 enum class pattern_form : std::uint8_t { none, shown, whole, whole_and_old };
 
 // A field name, prepared for lookups. Immutable and thread-safe.

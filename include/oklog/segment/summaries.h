@@ -95,6 +95,7 @@ class summary_page {
   result<> read(std::string table);
 
   std::shared_ptr<const std::string> every_name_;
+  std::shared_ptr<const summary_page> original_;  // Owns the data of a page without a table.
   std::string table_;
   std::vector<std::string_view> values_;
   std::vector<share> shares_;
@@ -116,12 +117,14 @@ struct loaded_summaries {
 class file_summaries {
  public:
   // REQUIRES: the footer has summaries.
-  file_summaries(std::shared_ptr<data_file> file, const store_footer& footer)
-      : file_(std::move(file)), index_(footer.summaries), blocks_(footer.blocks.size()) {}
+  file_summaries(std::shared_ptr<data_file> file, const store_footer& footer);
 
   std::uint32_t rules() const { return index_.rules; }
   // Never returns null.
   result<summary_page_ptr> find(std::string_view name) const;
+  // Returns the page of `level`, in which a block is unknown if it is not columnar and one of its
+  // records has no level. Only such a block can have a record of several lines without a level.
+  result<summary_page_ptr> find_line_levels() const;
   result<loaded_summaries> load() const;
 
  private:
@@ -136,7 +139,9 @@ class file_summaries {
   std::shared_ptr<data_file> file_;
   summary_index index_;
   std::size_t blocks_;
+  std::vector<std::uint32_t> text_records_;  // The records in each block, or 0 if it is columnar.
   remembered<directory> directory_;
+  remembered<summary_page> line_levels_;
 };
 
 // Reads the summaries from the file, bypassing the cache. Fails like `file_summaries`.

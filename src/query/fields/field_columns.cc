@@ -9,6 +9,7 @@
 #include "oklog/base/utf16.h"
 #include "oklog/query/csv_columns.h"
 #include "oklog/query/csv_rows.h"
+#include "oklog/query/reading/earlier_rules.h"
 #include "query/fields/failed_request.h"
 #include "query/fields/field_number.h"
 
@@ -20,11 +21,12 @@ constexpr std::string_view fields_directive = "#Fields:";
 constexpr std::size_t whole_header_bytes_max = label_value_bytes_max - 128;
 
 // Columns of the W3C format are also available under the field names of other access logs.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 9> w3c_columns{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 10> w3c_columns{{
     {"client", "c-ip"},
     {"user", "cs-username"},
     {"method", "cs-method"},
     {"path", "cs-uri-stem"},
+    {"url_path", "cs-uri-stem"},
     {"protocol", "cs-version"},
     {"status", "sc-status"},
     {"bytes", "sc-bytes"},
@@ -191,7 +193,10 @@ bool field_columns::read(const label_set* labels) {
 std::size_t field_columns::number_of(std::string_view name) const {
   auto column = std::find(names_.begin(), names_.end(), name);
   for (const auto& [usual, own] : w3c_columns) {
-    if (column == names_.end() && name == usual) column = std::find(names_.begin(), column, own);
+    if (column != names_.end() || name != usual) continue;
+    if (usual == url_path_field && !added_formats::reads_entries()) break;
+    if (usual == url_path_field) added_formats::note_match();
+    column = std::find(names_.begin(), column, own);
   }
   return static_cast<std::size_t>(column - names_.begin());
 }

@@ -281,7 +281,7 @@ void list_head_fields(std::string_view text, field_texts& texts, std::vector<hea
 
 bool is_head_field(std::string_view name) {
   static const std::unordered_set<std::string_view> names = [] {
-    std::unordered_set<std::string_view> all{"host", "app", "pid"};
+    std::unordered_set<std::string_view> all{"host", "app", "pid", url_path_field};
     for (const auto& member : access_members) all.insert(member.first);
     for (const std::string_view one : proxy_field_names()) all.insert(one);
     all.insert(security_head_names.begin(), security_head_names.end());

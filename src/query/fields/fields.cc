@@ -13,6 +13,7 @@
 #include "oklog/query/json_object.h"
 #include "oklog/query/level.h"
 #include "oklog/query/reading/earlier_rules.h"
+#include "oklog/query/reading/multiline_entry.h"
 #include "oklog/record/pushed_labels.h"
 #include "query/fields/failed_request.h"
 #include "query/fields/field_columns.h"
@@ -154,9 +155,18 @@ struct field_reader::buffers {
   std::string shaped_text;  // Caches the last line, since several conditions may need its pattern.
   std::string shape;
 
+  // An entry has the pattern that its message would have without the lines above it.
+  line_shape read_shape(std::string_view text) {
+    const std::size_t heading = entry_heading_size(text);
+    if (heading == 0) return read_shape_from_top(text);
+    read(text);
+    const line_level of_entry = level(text);
+    return {read_shape_from_top(text.substr(heading)).text, of_entry};
+  }
+
   // Pattern IDs are stored in segments, links and alerts. To keep those IDs valid, a pattern's text
   // contains the level that the line had under the earlier rules.
-  line_shape read_shape(std::string_view text) {
+  line_shape read_shape_from_top(std::string_view text) {
     read(text);
     const auto [current, earlier] = added_formats::with_and_without([&] { return level(text); });
     const std::optional<std::string> bare = without_sent_level(text);
@@ -168,16 +178,21 @@ struct field_reader::buffers {
 
   std::string_view shape_of(std::string_view text) {
     if (text != shaped_text) {
-      shape = read_shape(text).text;
+      shape = read_shape_from_top(text).text;
       shaped_text = text;
     }
     return shape;
   }
 
   void find_shape(std::string_view text, pattern_form form) {
-    const std::string_view whole = shape_of(text);
+    const std::size_t heading = entry_heading_size(text);
+    const std::string_view whole = shape_of(text.substr(heading));
+    const bool has_former = heading > 0 && form != pattern_form::shown;
+    const std::string_view former = has_former ? read_shape_from_top(text).text : "";
     texts.clear();
     values.push_back(form == pattern_form::shown ? texts.copied(shown_shape(whole)) : whole);
+    // The ID that earlier versions gave this entry still selects it.
+    if (has_former) values.push_back(texts.copied(former));
     if (form != pattern_form::whole_and_old) return;
     values.push_back(texts.joined(old_shape_mark, shaper.old_shape(text)));
   }
@@ -189,8 +204,13 @@ struct field_reader::buffers {
 
   // The following functions overwrite `fields`. REQUIRES: read() was called with `text`.
   line_level level(std::string_view text) {
-    const line_level l = levels.of(line);
-    return l == line_level::none && mentions_failed_status(text) ? level_by_status() : l;
+    line_level l = levels.of(line);
+    if (l == line_level::none && mentions_failed_status(text)) l = level_by_status();
+    if (l != line_level::none) return l;
+    // This rule comes last, so that every level that version 5 stored remains valid.
+    l = level_of_later_lines(line.front());
+    std::vector<std::string_view> unused;
+    return l == line_level::none || find_custom_level(unused) ? line_level::none : l;
   }
 
   line_level level_by_status() {

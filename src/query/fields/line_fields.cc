@@ -6,6 +6,7 @@
 #include <unordered_set>
 
 #include "oklog/base/text.h"
+#include "oklog/query/reading/earlier_rules.h"
 #include "query/fields/field_number.h"
 
 namespace oklog {
@@ -70,6 +71,41 @@ bool line_fields::find(const field_name& wanted, std::string_view name, value_li
 }
 
 bool line_fields::find_own(std::string_view name, value_list& out) {
+  if (name != url_path_field) return find_written(name, out);
+  const std::optional<std::string_view> derived = derived_url_path();
+  if (find_written(name, out)) return true;  // This comes last, because it sets `wrapped_`.
+  if (derived) out.push_back(*derived);
+  return derived.has_value();
+}
+
+// A `path` belongs to a request if it is a positional field, or if the line also has a `method`.
+std::optional<std::string_view> line_fields::derived_url_path() {
+  if (!added_formats::reads_entries()) return std::nullopt;
+  heads_.clear();
+  request_parts_.clear();
+  if (!find_written("path", request_parts_) || request_parts_.size() != 1) return std::nullopt;
+  if (std::ranges::count(heads_, "path", &head_field::name) == 0) {
+    find_written("method", request_parts_);
+    if (request_parts_.size() == 1) return std::nullopt;
+  }
+  added_formats::note_match();
+  return without_url_query(request_parts_.front());
+}
+
+// REQUIRES: `out` holds only the line's own fields.
+void line_fields::list_url_path(field_list& out) {
+  const auto has = [&out](std::string_view name) {
+    return std::ranges::count(out.all(), name, &text_field::name) > 0;
+  };
+  if (!has("path") || has(url_path_field) || out.full()) return;
+  std::vector<wrapped_line> wrapped = std::move(wrapped_);
+  value_list found;
+  find_own(url_path_field, found);
+  if (!found.empty()) out.add(url_path_field, found.front(), field_type::text);
+  wrapped_ = std::move(wrapped);
+}
+
+bool line_fields::find_written(std::string_view name, value_list& out) {
   wrapped_.clear();
   if (line_.has_json() && members_.find(name, out)) return true;
   if (line_.front().empty()) return false;
@@ -100,7 +136,7 @@ bool line_fields::find_pair(std::string_view name, value_list& out) {
 
 bool line_fields::find_in_head(std::string_view name, value_list& out) {
   const bool in_data = name.find('.') != name.npos;
-  if (!in_data && !is_head_field(name)) return false;
+  if (name == url_path_field || (!in_data && !is_head_field(name))) return false;
   heads_.clear();
   list_head_fields(line_.front(), texts_, heads_);
   const auto found = std::find_if(heads_.rbegin(), heads_.rend(),
@@ -113,6 +149,7 @@ void line_fields::list(field_list& out) {
   out.clear();
   wrapped_.clear();
   list_own(out);
+  list_url_path(out);
   complete_wrapped();
   std::erase_if(wrapped_, [](const wrapped_line& one) { return !may_wrap_fields(one.written); });
   // Remove duplicates, because Logstash puts the original line in two fields.

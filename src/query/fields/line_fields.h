@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -40,6 +41,9 @@ class line_fields {
   struct inner_line;
 
   bool find(const field_name& wanted, std::string_view name, value_list& out);
+  bool find_written(std::string_view name, value_list& out);
+  std::optional<std::string_view> derived_url_path();
+  void list_url_path(field_list& out);
   bool find_pair(std::string_view name, value_list& out);
   bool find_in_head(std::string_view name, value_list& out);
   void list_own(field_list& out);
@@ -55,6 +59,7 @@ class line_fields {
   int depth_;
   field_members members_;
   std::vector<head_field> heads_;
+  value_list request_parts_;
   std::vector<wrapped_line> wrapped_;  // Lines embedded in pairs are added as the pairs are read.
   std::unique_ptr<inner_line> inner_;
 };

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "oklog/query/integer_cache.h"
+#include "oklog/query/reading/multiline_entry.h"
 #include "oklog/query/shape_table.h"
 
 namespace oklog {
@@ -11,6 +12,7 @@ namespace {
 
 // A kind's key is its pattern followed by one byte, which is either the level or this value.
 constexpr std::uint8_t unknown_level_name = line_levels;
+constexpr std::uint8_t former_id_flag = 0x80;  // This is added to that byte for `has_former_id`.
 
 bool is_open(where_clause::condition_bits open, std::size_t number) {
   return (open >> number & 1) != 0;
@@ -23,7 +25,9 @@ std::uint32_t block_shapes::encoder::kind_of(std::string_view line, bool for_oth
   const bool unknown =
       shape.level == line_level::none && (for_others || line.find("level") != line.npos);
   key_ = shape.text;
-  put_int(key_, unknown ? unknown_level_name : static_cast<std::uint8_t>(shape.level));
+  std::uint8_t level = unknown ? unknown_level_name : static_cast<std::uint8_t>(shape.level);
+  if (entry_heading_size(line) > 0) level |= former_id_flag;
+  put_int(key_, level);
   const std::uint32_t number = keys_.add(key_);
   last_lines_.resize(keys_.size());
   last_lines_[number] = line;
@@ -54,7 +58,9 @@ block_shapes::block_shapes(std::string_view encoded) : lines_(encoded) {
   kinds_.front().wanted = false;
   for (kind& k : std::span(kinds_).subspan(1)) {
     k.shape.text = lines_.take(lines_.take_varint() - 1);
-    const auto level = lines_.take_int<std::uint8_t>();
+    const auto flagged = lines_.take_int<std::uint8_t>();
+    const auto level = static_cast<std::uint8_t>(flagged % former_id_flag);
+    k.has_former_id = flagged != level;
     k.may_name_level = level == unknown_level_name;
     if (!k.may_name_level) k.shape.level = static_cast<line_level>(level);
     k.last_line = take_text(lines_);
@@ -86,7 +92,7 @@ bool block_shapes::keep_meeting(const where_clause& where, where_clause::conditi
     const bool by_level = where[i].name().is_level();
     for (kind& k : kinds_) {
       if (!k.wanted) continue;
-      if (by_level && k.may_name_level) return false;
+      if (by_level ? k.may_name_level : k.has_former_id) return false;
       const std::string_view value = by_level ? name(k.shape.level) : k.shape.text;
       field_values found;
       if (!by_level || !value.empty()) found = {truth::yes, {&value, 1}};

@@ -69,6 +69,7 @@ class block_shapes {
   struct kind {
     line_shape shape;
     bool may_name_level = false;  // A `level` field may have an unrecognized value.
+    bool has_former_id = false;   // The pattern of their first line also selects these entries.
     std::string_view last_line;
     bool wanted = true;
     // These members describe the lines that have not been added to the counts yet.

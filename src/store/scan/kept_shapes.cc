@@ -15,7 +15,7 @@ void shape_collector::finish(store_segment_writer& writer) {
   if (shapes.ungrouped() > 0) return;
   std::string table;
   shapes.pack(table);
-  writer.keep_shapes(shape_rules, table);
+  writer.keep_shapes(kept_shapes_version, table);
 }
 
 result<shape_table> read_kept_shapes(const store_segment& segment) {

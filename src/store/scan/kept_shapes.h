@@ -6,6 +6,11 @@
 
 namespace oklog {
 
+// The version of the tables in footers. Tables of version `shape_rules` are also readable, but they
+// list an entry under the pattern of its first line even if its message is on a later line.
+inline constexpr std::uint32_t kept_shapes_version = 3;
+static_assert(shape_rules == 2, "give the tables a new version too");
+
 inline constexpr std::size_t kept_shapes_max = 4096;
 
 class shape_collector {

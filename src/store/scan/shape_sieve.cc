@@ -53,9 +53,18 @@ result<block_set> blocks_by_words(const sought_shapes& sought, const store_segme
 result<> keep_blocks_with_shapes(const sought_shapes& sought, const store_segment& segment,
                                  block_set& candidates) {
   if (candidates.empty()) return {};
-  const bool kept = segment.footer.shapes.rules == shape_rules;
-  if (kept) {
+  const std::uint32_t version = segment.footer.shapes.rules;
+  if (version == shape_rules || version == kept_shapes_version) {
+    // An older table may be wrong about entries of several lines, which only text blocks contain.
+    block_set unlisted(candidates.blocks());
+    candidates.for_each([&](std::size_t i) {
+      if (version == shape_rules && !segment.footer.blocks[i].header.columnar) unlisted.add(i);
+    });
     TRY_LET(candidates, blocks_by_kept_shapes(sought, segment, candidates));
+    if (!unlisted.empty()) {
+      TRY_LET(unlisted, blocks_by_words(sought, segment, unlisted));
+      candidates |= unlisted;
+    }
     // The table has only each pattern's time range, which overlaps blocks of every service.
     if (!segment.footer.by_service || candidates.empty()) return {};
   }

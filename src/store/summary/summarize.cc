@@ -40,7 +40,7 @@ class block_census {
     store_levels(block, levels, only_levels && complete_);
   }
 
-  // REQUIRES: `in_.block` is open and was encoded with the current field rules.
+  // REQUIRES: `in_.block` is open and was encoded with version 5 of the field rules or later.
   result<> add_columns() {
     for (const columns::column_info& column : in_.block.columns()) note_column(column);
     for (counted_name& one : names_) {
@@ -186,7 +186,7 @@ result<block_summary> summarize(encoded_block& block, const batch& records) {
   if (block.header.columnar) {
     TRY(readers.block.open(std::string_view(block.bytes).substr(block.header.header_frame_bytes)));
   }
-  if (block.header.columnar && readers.block.rules() == field_rules) {
+  if (block.header.columnar && has_valid_line_levels(readers.block.rules())) {
     TRY(census.add_columns());
   } else {
     census.add_text(block, records);

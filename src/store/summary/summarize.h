@@ -4,6 +4,7 @@
 
 #include <string_view>
 
+#include "oklog/query/fields.h"
 #include "oklog/segment/block_values.h"
 #include "oklog/segment/summaries.h"
 
@@ -11,7 +12,8 @@ namespace oklog {
 
 // Summaries contain no information about names that fail this test.
 inline bool is_summarized(std::string_view name) {
-  return !name.empty() && name.size() <= block_value_bytes_max;
+  return !name.empty() && name.size() <= block_value_bytes_max &&
+         without_wrappers(name) != url_path_field;
 }
 // Summaries list a block's streams under this empty name, each encoded as a u64.
 inline constexpr std::string_view summary_of_streams;

@@ -91,6 +91,7 @@ summary_parts parts_of_line(std::string_view line, field_reader& reader) {
   summary_parts parts;
   std::vector<text_field> failures;
   for (const text_field& field : reader.all(line)) {
+    if (field.name == url_path_field) continue;  // It repeats the path.
     const std::string_view value = trim(field.value);
     if (parts.message.empty() && names_message(field.name)) {
       const summary_parts own = parts_of_plain_text(value);

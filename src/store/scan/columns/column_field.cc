@@ -56,7 +56,10 @@ result<std::vector<std::uint32_t>> wrapper_columns(columns::reader& block) {
 
 result<> column_field::read(columns::reader& block, const field_name& name) {
   begin(block, name);
-  if (!is_valid_for(name.name(), block.rules())) return add_from_text(name);
+  if (name.name() == url_path_field) return add_url_paths(name);
+  const bool is_valid = name.is_level() ? has_valid_line_levels(block.rules())
+                                        : is_valid_for(name.name(), block.rules());
+  if (!is_valid) return add_from_text(name);
   if (name.is_level()) {
     TRY_LET(const bool settled, add_levels());
     if (settled) return {};
@@ -78,6 +81,7 @@ void column_field::begin(columns::reader& block, const field_name& name) {
   parts_.clear();
   memory_.clear();
   levels_ = {};
+  cuts_queries_ = false;
   find_columns(name.name());
 }
 
@@ -120,6 +124,19 @@ result<> column_field::add_from_text(const field_name& name) {
   return {};
 }
 
+// Only positional paths are read from columns, because a key named `path` also needs a `method`.
+result<> column_field::add_url_paths(const field_name& name) {
+  if (!named_.empty() || !is_valid_for("path", block_->rules())) return add_from_text(name);
+  find_columns("path");
+  for (const std::uint32_t column : named_) {
+    if (block_->columns()[column].kind != value_kind::head) return add_from_text(name);
+  }
+  cuts_queries_ = true;
+  TRY(add_named_columns());
+  TRY(add_wrapped_lines(name));
+  return whole_ == no_column ? result<>() : add_whole_lines(name);
+}
+
 // Returns true if the level column is enough. Lines without a level may still have a `level` key.
 result<bool> column_field::add_levels() {
   if (level_ == no_column)
@@ -155,12 +172,12 @@ result<> column_field::add_column(std::uint32_t column) {
     add_part(field_shape::no_value, info.values);
   } else if (has_dictionary(info.type)) {
     add_part(field_shape::coded, info.values);
-  } else if (has_integers(info.type) && !has_escapes(block_->form(column))) {
+  } else if (has_integers(info.type) && !cuts_queries_ && !has_escapes(block_->form(column))) {
     add_part(field_shape::integers, info.values);
     parts_.back().form = &block_->form(column);
   } else {
     TRY_LET(const auto values, block_->texts(column));
-    const bool as_written = has_hex_digits(info.type);
+    const bool as_written = has_hex_digits(info.type) && !cuts_queries_;
     for (std::uint32_t i = 0; i < values.size(); ++i) {
       if (stands_for_missing(info.kind, values[i])) continue;
       s.texts.push_back(as_written ? values[i] : decoded(info.kind, values[i]));
@@ -348,6 +365,7 @@ void column_field::add_part(field_shape shape, std::size_t size, bool repeats) {
 }
 
 std::string_view column_field::decoded(value_kind kind, std::string_view value) {
+  if (cuts_queries_) return without_url_query(value);
   return kind == value_kind::quoted ? memory_.decoded(value) : value;
 }
 

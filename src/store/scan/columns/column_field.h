@@ -79,6 +79,7 @@ class column_field {
   result<> add_named_columns();
   void find_columns(std::string_view name);
   result<> add_from_text(const field_name& name);
+  result<> add_url_paths(const field_name& name);
   result<bool> add_levels();
   result<bool> columns_are_independent();
   result<> add_column(std::uint32_t column);
@@ -104,6 +105,7 @@ class column_field {
   std::uint32_t level_ = no_column;
   std::span<const std::uint16_t> levels_;  // If not empty, only lines with `no_level_` are read.
   std::uint16_t no_level_ = 0;
+  bool cuts_queries_ = false;  // If true, `named_` are the `path` columns that give `url_path`.
   std::vector<field_part> parts_;
   std::deque<source> sources_;  // There is one for each part, plus spares for reuse.
   std::vector<columns::occurrence> places_;

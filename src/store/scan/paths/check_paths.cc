@@ -4,6 +4,7 @@
 #include "oklog/query/search_filter.h"
 #include "oklog/segment/block_values.h"
 #include "store/scan/paths/access_path.h"
+#include "store/scan/value_summary.h"
 
 namespace oklog {
 namespace {
@@ -86,10 +87,11 @@ class check_statistics final : public access_path {
     }
     if (names.empty()) return 0;
     const auto values = decode_values(head, names);
-    if (!values || !*values || (*values)->rules() != field_rules) return 0;
+    if (!values || !*values) return 0;
     std::uint32_t failing = 0;
     for (std::size_t i = 0; i < count; ++i) {
-      if ((asked >> i & 1) != 0 && !may_hold(*condition(i), **values)) failing |= 1U << i;
+      if ((asked >> i & 1) == 0 || may_hold(*condition(i), **values)) continue;
+      if (has_valid_values(**values, condition(i)->name().name(), head)) failing |= 1U << i;
     }
     return failing;
   }

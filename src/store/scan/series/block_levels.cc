@@ -23,7 +23,7 @@ std::string levels_as_half_bytes(std::span<const line_level> levels) {
 }  // namespace
 
 result<> read_levels(columns::reader& block, std::vector<line_level>& out) {
-  if (!is_valid_for("level", block.rules())) {
+  if (!has_valid_line_levels(block.rules())) {
     std::string text;
     TRY(block.text(text));
     field_reader reader;
@@ -61,12 +61,18 @@ result<std::optional<bool>> read_stored_levels(std::string_view head, std::uint3
                                                std::vector<line_level>& out) {
   bytes_reader in(find_levels_column(head).value_or(""));
   const std::uint64_t rules = in.take_varint();
-  if (rules >> 1 != field_rules) return std::optional<bool>();
+  if (rules >> 1 > field_rules) return std::optional<bool>();
+  const auto version = static_cast<std::uint32_t>(rules >> 1);
+  if (!has_valid_line_levels(version)) return std::optional<bool>();
   const std::size_t bytes = (std::size_t{records} + 1) / 2;
   TRY_LET(const std::string packed, unpack(in.take(in.left()), bytes));
   unpack_levels(packed, out);
   if (packed.size() != bytes || std::ranges::max(out) > line_level::fatal)
     return fail(errc::corruption, "the block's log levels do not match its lines");
+  const bool may_be_outdated = !is_valid_for("level", version) && !records_are_lines(head);
+  if (may_be_outdated && std::ranges::count(std::span(out).first(records), line_level::none) > 0) {
+    return std::optional<bool>();
+  }
   return std::optional((rules & 1) != 0);
 }
 

@@ -21,7 +21,7 @@ result<> read_levels(columns::reader& block, std::vector<line_level>& out);
 
 // Adds levels to the header. `complete` means that no line without a level has a `level` key.
 void store_levels(encoded_block& block, std::span<const line_level> levels, bool complete);
-// Returns the `complete` flag, or nullopt if no levels were stored under the current rules. Fails
+// Returns the `complete` flag, or nullopt if the block has no levels that are still valid. Fails
 // with `corruption`. REQUIRES: the header frame `head` has been verified.
 result<std::optional<bool>> read_stored_levels(std::string_view head, std::uint32_t records,
                                                std::vector<line_level>& out);
