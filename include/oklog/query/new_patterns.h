@@ -1,11 +1,15 @@
 // Determines which patterns are new. It requests ever longer periods before the query's range,
 // newest first, and the caller supplies the patterns in each period. This class does no I/O.
+// While entries of several lines remain, it requests each period a second time, to find out whether
+// their lines were stored separately (reading/split_entry.h).
 //
 //   while (const auto earlier = patterns.next_query()) patterns.learn(shapes_of(*earlier), ...);
 #pragma once
 
 #include <memory>
 #include <optional>
+#include <set>
+#include <string>
 #include <vector>
 
 #include "oklog/query/known_shapes.h"
@@ -39,12 +43,19 @@ class new_patterns {
  private:
   ulid next_from() const;
   void seek_rows();
+  bool learn_patterns(const shape_table& earlier);
+  void learn_parts(const shape_table& earlier);
+  std::vector<std::string> missing_parts(const shape_row& row) const;
+  std::vector<std::string> missing_parts() const;
 
   query q_;
   std::vector<shape_row> rows_;
   known_shapes known_;  // Holds only the patterns that are relevant to `rows_`.
   std::vector<pattern_id> known_ids_;
   std::shared_ptr<const sought_shapes> sought_;
+  std::optional<query> split_query_;  // This is set if some row is an entry of several lines.
+  std::set<std::string> found_parts_;
+  bool asks_parts_ = false;  // If true, the next query is `split_query_`.
   ulid asked_from_;
   ulid checked_from_;
   doubt doubt_ = doubt::none;  // The first reason that was found.

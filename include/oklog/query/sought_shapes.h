@@ -20,6 +20,7 @@ using word_choice = std::vector<std::string>;
 
 class sought_shapes {
  public:
+  // `texts` are either all patterns or all parts of entries (reading/split_entry.h).
   // `known` lists the patterns that have already been found and are no longer needed.
   sought_shapes(std::vector<std::string> texts, std::vector<pattern_id> known);
 

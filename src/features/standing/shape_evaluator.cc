@@ -187,6 +187,17 @@ seen_shape& shape_evaluator::remember(const std::string& id) {
   return memory_.seen[id];
 }
 
+bool shape_evaluator::may_report(std::string_view shape, std::int64_t at, bool is_live) {
+  const std::optional<std::int64_t> from = begins();
+  if (shape.empty() || !from || (!is_live && at < *from)) return false;
+  if (at < memory_.first_line + as_ms(shapes_learning_time)) return false;
+  if (needs_sweep_) sweep();
+  const std::string valid = with_replacements(shape);
+  const auto known = memory_.seen.find(format(id_of_shape(valid)));
+  if (known != memory_.seen.end() && known->second.last + window_ >= at) return false;
+  return !families_.family_for(valid);
+}
+
 void shape_evaluator::add(std::string_view shape, std::int64_t at, std::int64_t now,
                           const ulid& line, std::string_view old_shape, bool may_be_old,
                           bool is_live) {

@@ -45,6 +45,8 @@ class shape_evaluator final : public alert_source {
   // `is_live` means that the line has just arrived, so it may be reported even if it is late.
   void add(std::string_view shape, std::int64_t at, std::int64_t now, const ulid& line = {},
            std::string_view old_shape = {}, bool may_be_old = false, bool is_live = false);
+  // Returns true if add() could report this pattern.
+  bool may_report(std::string_view shape, std::int64_t at, bool is_live);
   // Call this before start_reading() if version 5 of `field_rules` changed the rule's matches.
   void note_corrected_fields(std::int64_t now);
   // Returns true if add() needs `may_be_old`, which lasts for one look-back period after that.

@@ -7,6 +7,7 @@
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
 #include "oklog/query/needed.h"
+#include "oklog/query/reading/split_entry.h"
 #include "query/shapes/shape_words.h"
 
 namespace oklog {
@@ -79,6 +80,12 @@ sought_shapes::sought_shapes(std::vector<std::string> texts, std::vector<pattern
 
 bool sought_shapes::concerns(const shape_row& row) const {
   if (std::binary_search(known_.begin(), known_.end(), row.id)) return false;
+  if (!texts_.empty() && is_entry_part(texts_.front())) {
+    const auto matches = [&row](const std::string& part) {
+      return is_line_of_part(row.text, part);
+    };
+    return std::ranges::any_of(texts_, matches);
+  }
   const shape_words theirs(row.text);
   const auto similar = by_outline_.find(theirs.outline());
   if (similar == by_outline_.end()) return false;

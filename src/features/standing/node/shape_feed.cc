@@ -9,6 +9,7 @@
 #include "oklog/env/task_group.h"
 #include "oklog/query/other_reading.h"
 #include "oklog/query/reading/earlier_rules.h"
+#include "oklog/query/reading/multiline_entry.h"
 #include "oklog/query/shape.h"
 
 namespace oklog::node {
@@ -18,6 +19,8 @@ constexpr duration shapes_evaluated_every = std::chrono::seconds(1);
 // The saved position lags by this much, because most late lines arrive within ten minutes.
 constexpr std::int64_t shapes_late_ms = 600'000;
 constexpr std::int64_t shapes_trouble_shown_ms = 86'400'000;
+// The searches for earlier entries may delay one batch of lines by at most this long.
+constexpr duration earlier_entries_wait = std::chrono::seconds(30);
 
 struct dated_shape {
   std::int64_t at = 0;
@@ -25,6 +28,8 @@ struct dated_shape {
   ulid line;
   std::string old_shape;
   bool is_corrected = false;
+  bool is_multiline = false;
+  bool is_reread = false;
 };
 
 // Returns true if version 4 of `field_rules` gave the line another level or client.
@@ -40,6 +45,14 @@ bool has_corrected_field(std::string_view text) {
   return current != earlier;
 }
 
+// Returns true if version 5 of `field_rules` gave the entry another level or pattern.
+bool is_reread_entry(std::string_view text) {
+  thread_local field_reader reader;
+  const auto read = [&] { return std::pair(reader.level(text), entry_heading_size(text)); };
+  const auto [current, earlier] = added_formats::with_and_without(read, 5);
+  return current != earlier;
+}
+
 std::vector<dated_shape> shapes_of_records(const batch& records, bool with_old,
                                            bool with_corrections, standing::own_lines& ignored) {
   std::vector<dated_shape> all;
@@ -49,6 +62,8 @@ std::vector<dated_shape> shapes_of_records(const batch& records, bool with_old,
     all.push_back({static_cast<std::int64_t>(r.id.ms()), shape_of(r.text), r.id,
                    with_old ? old_shape_of(r.text) : "",
                    with_corrections && has_corrected_field(r.text)});
+    all.back().is_multiline = r.text.find('\n') != r.text.npos;
+    all.back().is_reread = all.back().is_multiline && is_reread_entry(r.text);
   });
   return all;
 }
@@ -122,7 +137,12 @@ env::awaitable<result<>> shape_feed::hear(const rule_piece& piece, std::int64_t 
   with_.sight.note(piece);
   with_.late.add(piece.too_old);
   const bool is_live = live_ && !piece.retried;
-  if (piece.records) co_await take(*piece.records, is_live);
+  if (piece.records) {
+    co_await take(*piece.records, is_live);
+    // A cancelled search leaves the rest of the batch unread, so the position must not advance.
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return fail(errc::cancelled, "the rule was stopped");
+  }
   if (!piece.past_given || !piece.said) co_return result<>{};
   const std::int64_t reached = live_ ? now() : begun;
   evaluator_.note_read(reached - shapes_late_ms);
@@ -143,10 +163,31 @@ env::awaitable<void> shape_feed::take(const batch& records, bool is_live) {
   };
   const std::vector<dated_shape> all = co_await env::offload(env_.loop, read);
   const std::int64_t at = now();
-  for (const dated_shape& line : all)
-    evaluator_.add(line.shape, line.at, at, line.line, line.old_shape, line.is_corrected, is_live);
+  const boot_time deadline = env_.clock.boot() + earlier_entries_wait;
+  for (const dated_shape& line : all) {
+    bool may_be_old = line.is_corrected;
+    if (line.is_multiline && !may_be_old && env_.clock.boot() < deadline &&
+        evaluator_.may_report(line.shape, line.at, is_live)) {
+      auto search =
+          was_stored_earlier(with_, entry_to_search(line.shape, line.line, line.is_reread));
+      const result<bool> found = co_await env::with_timeout(env_.loop, deadline - env_.clock.boot(),
+                                                            "the search", std::move(search));
+      if (!found && found.error().code == errc::cancelled) co_return;
+      may_be_old = found && *found;  // If the search fails, the pattern is reported.
+    }
+    evaluator_.add(line.shape, line.at, at, line.line, line.old_shape, may_be_old, is_live);
+  }
   // Stored lines arrive in time order, so this shows how far the rule has caught up.
   if (!live_ && !all.empty()) evaluator_.note_read(std::min(all.front().at, at - shapes_late_ms));
+}
+
+unseen_entry shape_feed::entry_to_search(const std::string& shape, const ulid& line,
+                                         bool is_reread) const {
+  const std::int64_t from =
+      unix_ms(from_unix_ms(static_cast<std::int64_t>(line.ms())) - evaluator_.rule().new_within);
+  return {evaluator_.rule().question, shape,
+          ulid::lowest(static_cast<std::uint64_t>(std::max<std::int64_t>(0, from))), line,
+          is_reread ? static_cast<std::uint64_t>(started_at_) : 0};
 }
 
 env::awaitable<void> shape_feed::run_evaluation() {

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "features/standing/node/alert_input.h"
+#include "features/standing/node/earlier_entries.h"
 #include "features/standing/shape_evaluator.h"
 #include "oklog/api/records_api.h"
 #include "oklog/env/event.h"
@@ -26,6 +27,7 @@ class shape_feed final : public alert_input {
   env::awaitable<result<>> follow_once();
   env::awaitable<result<>> hear(const rule_piece& piece, std::int64_t begun);
   env::awaitable<void> take(const batch& records, bool is_live);
+  unseen_entry entry_to_search(const std::string& shape, const ulid& line, bool is_reread) const;
   env::awaitable<void> evaluate();
   std::string trouble() const;
   std::int64_t now() const { return unix_ms(env_.clock.now()); }
@@ -33,6 +35,7 @@ class shape_feed final : public alert_input {
   env::environment env_;
   const feed_setup with_;
   standing::shape_evaluator& evaluator_;
+  const std::int64_t started_at_ = now();
   bool live_ = false;  // True if the stream has caught up.
   std::string trouble_;
 };
