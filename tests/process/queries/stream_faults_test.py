@@ -68,6 +68,20 @@ class StreamCase(ClusterCase):
         return Lines(HTTP.open(f"http://{node.api}/store/stream?{parameters}", timeout=oklog.PATIENCE))
 
 
+class SimilarLines(StreamCase):
+    def test_short_lines_with_consecutive_ids_are_not_mistaken_for_duplicates(self):
+        node = self.node().start()
+        sent = [str(number) for number in range(1000)] + ["end"]
+        live, _ = self.command("stream", node)
+        oklog.until(lambda: node.metric("oklog_store_streams") == 1, "the stream to start")
+        node.forward("".join(line + "\n" for line in sent).encode())
+        history, _ = self.command("query", node, "-f", "-from", "1h")
+        for name, shown in (("live", live), ("history", history)):
+            with self.subTest(name):
+                shown.wait_for("end")
+                self.assertEqual(shown.all, sent)
+
+
 class Restarts(StreamCase):
     def push_and_show(self, node, shown, count):
         for first in range(0, count, 5000):
