@@ -76,7 +76,8 @@ bool elastic_hazards::visit(const json_object& json, std::size_t first, std::siz
     std::size_t own_depth = depth;
     if (named) {
       std::string_view name = texts_.decoded(json.name(node));
-      members_.push_back(xxh3_64(name, first));
+      // With `first` as the seed, short names in different objects could have the same hash.
+      members_.push_back(xxh3_64(name) + first);
       do {
         if (++own_depth > field_depth_max) return false;
         own_path = xxh3_64(take_until(name, '.'), own_path);

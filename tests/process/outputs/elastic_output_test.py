@@ -19,6 +19,12 @@ class Mock(elastic_scenarios.Scenarios):
         self.assertEqual(self.rejected(self.transfer("-again", code=1)), ['{"status":"declined"}'] * 40)
         self.assertEqual(len(self.stored("stream")), 1)
 
+    def test_similar_names_in_different_objects_are_not_mistaken_for_duplicates(self) -> None:
+        line = {"p90": 1, "count": 2, "db": {"p95": 3}}
+        self.push("times", line)
+        self.transfer()
+        self.assertEqual([{name: d.get(name) for name in line} for d in self.stored("times")], [line])
+
 
 if __name__ == "__main__":
     unittest.main()
