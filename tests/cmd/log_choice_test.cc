@@ -39,13 +39,14 @@ TEST_CASE("logs: journalctl flags are translated into query conditions", "[cmd]"
   c.priority = "err";
   c.boot = "b0";
   c.dmesg = true;
-  CHECK(c.conditions(searches).value() ==
-        texts{"unit=nginx.service", "level>=error", "boot=b0", "source=kernel"});
+  CHECK(c.conditions(searches).value() == texts{"level>=error", "boot=b0", "source=kernel"});
+  REQUIRE(searches.size() == 1);
+  CHECK(searches[0].starts_with("(unit=nginx.service OR label.oklog.service~"));
   c = {};
-  c.units = {"backup-*", "cron"};
+  c.units = {"backup-*.timer", "cron.socket"};
   c.priority = "warning..err";
   const texts all = c.conditions(searches).value();
-  CHECK(all == texts{R"(unit~^(backup-.*|cron\.service)$)", "level>=warn", "level<=error"});
+  CHECK(all == texts{R"(unit~^(backup-.*\.timer|cron\.socket)$)", "level>=warn", "level<=error"});
   CHECK(where_clause::make(all, false));
   c.priority = "bad";
   CHECK(c.conditions(searches).error().what.starts_with("-priority: "));

@@ -70,6 +70,18 @@ TEST_CASE(
   }
 }
 
+TEST_CASE("K58: an erasure from version 0.6.0 stops if it uses the name of a service",
+          "[erasure]") {
+  const parameters conditions{{"where", "service_name=nginx"},
+                              {"where", "_stream.service_name=nginx"},
+                              {"search", "x OR service_name~^ngi"}};
+  for (const auto& condition : conditions) {
+    INFO(condition.second);
+    CHECK_FALSE(is_still_asked({condition, {"format", "reading-4.2"}}));
+    CHECK(is_still_asked(with_reading_mark({condition})));
+  }
+}
+
 TEST_CASE("E19: an erasure from version 0.5.0 stops only if it uses the level or the client",
           "[erasure]") {
   const parameters::value_type mark{"format", "reading-4.2"};

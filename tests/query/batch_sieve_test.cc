@@ -131,3 +131,18 @@ TEST_CASE("sieve: prefiltering a batch finds the same lines as searching every l
   }
   CHECK(ruled_out > all / 3);
 }
+
+TEST_CASE("K58: the batch sieve keeps the lines that match the former name of their service",
+          "[query]") {
+  const labels_ptr labels = std::make_shared<const label_set>(
+      std::vector<label>{{"app", "python3"}, {"oklog.service", "api"}});
+  batch records;
+  records.add({ulid::make(1, 1, 1), "default", "paid", false, &labels});
+  for (const char* const condition : {"service_name=python3", "_stream.service_name=python3"}) {
+    INFO(condition);
+    const where_clause clause = where_clause::make({condition}, false).value();
+    const std::vector<const where_clause*> clauses{&clause};
+    const auto sifted = sift_batch(clauses, records, [](const needed&) { return true; });
+    CHECK((!sifted.front() || sifted.front()->size() == 1));
+  }
+}

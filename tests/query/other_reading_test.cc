@@ -30,6 +30,7 @@ TEST_CASE("K32: differences in how nodes parse fields affect only queries that d
   CHECK_FALSE(differs({{"search", "timeout -retry"}}));
   CHECK_FALSE(differs({{"where", "label.host=web1"}, {"where", "topic=db"}}));
   CHECK(differs({{"where", "status=502"}}));
+  CHECK(differs({{"where", "_stream.service_name=nginx"}}));
   CHECK(differs({{"where", "label.size>1MB"}}));
   CHECK(differs({{"search", "level>=error"}}));
   CHECK(differs({{"search", "can't"}}));

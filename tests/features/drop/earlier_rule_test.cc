@@ -8,12 +8,13 @@ namespace oklog::drop {
 namespace {
 
 // Saves and reloads the rule, and returns the lines that it keeps.
-std::string kept_by_saved_rule(const terms& what, const std::vector<std::string>& lines) {
+std::string kept_by_saved_rule(const terms& what, const std::vector<std::string>& lines,
+                               std::vector<label> of_stream = {{"host", "a"}}) {
   const rules all{{"r", parse_rule(rule_text(with_terms({}, what, "", 0))).value()}};
   takings book;
   dropper engine(book, 1);
   engine.follow(all);
-  const labels_ptr labels = std::make_shared<const label_set>(std::vector<label>{{"host", "a"}});
+  const labels_ptr labels = std::make_shared<const label_set>(std::move(of_stream));
   batch sent;
   std::uint64_t seq = 0;
   for (const std::string& line : lines) {
@@ -60,6 +61,35 @@ TEST_CASE("drop: a rule saved by version 0.5.0 does not drop lines whose level o
   CHECK(kept_by_saved_rule({.search = search, .reading = field_rules}, lines).empty());
   CHECK(kept_by_saved_rule({.search = "status=200", .reading = 4},
                            {request, "GET /a 200 3ms", "paid"}) == "paid\n");
+}
+
+TEST_CASE("K58: a drop rule saved by version 0.6.0 sees only the former name of a service") {
+  const std::vector<label> unit{{"app", "python3"}, {"oklog.service", "api"}};
+  const auto drops = [&unit](const terms& what) {
+    return kept_by_saved_rule(what, {"paid"}, unit).empty();
+  };
+  for (const char* const search :
+       {"service_name=api", "x OR service_name~^a", "_stream.service_name=api"}) {
+    INFO(search);
+    CHECK_FALSE(drops({.search = search, .reading = 4}));
+    CHECK(drops({.search = search, .reading = inferred_service_rules}));
+  }
+  for (const std::uint32_t reading : {std::uint32_t{4}, inferred_service_rules}) {
+    CHECK(drops({.search = "service_name=python3", .reading = reading}));
+    CHECK_FALSE(drops({.search = "service_name!=python3", .reading = reading}));
+  }
+}
+
+TEST_CASE("K58: a drop rule saved by version 0.6.0 samples by the former name of a service") {
+  std::string kept = "a";
+  std::string dropped = "b";
+  while (!sample_keeps(million / 2, kept)) kept += "a";
+  while (sample_keeps(million / 2, dropped)) dropped += "b";
+  const std::vector<label> unit{{"app", kept}, {"oklog.service", dropped}};
+  terms what{.keep_ppm = million / 2, .by = "service_name", .reading = 4};
+  CHECK(kept_by_saved_rule(what, {"paid"}, unit) == "paid\n");
+  what.reading = inferred_service_rules;
+  CHECK(kept_by_saved_rule(what, {"paid"}, unit).empty());
 }
 
 }  // namespace oklog::drop
