@@ -4,12 +4,14 @@
 #include <array>
 #include <chrono>
 #include <cstring>
+#include <functional>
 
 #include "intake/date_fields.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf8.h"
 #include "oklog/intake/time_of_day.h"
 #include "oklog/query/field_texts.h"
+#include "oklog/query/formats/log_format.h"
 
 namespace oklog::intake {
 namespace {
@@ -66,6 +68,23 @@ std::size_t behind_marks(std::string_view line) {
   if (line.substr(at).starts_with("- ")) return at + 2;
   if (at < line.size() && std::string_view("[(\"'").find(line[at]) != std::string_view::npos) ++at;
   return at;
+}
+
+// Returns true if the line has a time such as "6:45", or as many consecutive digits as a compact
+// date. This is much faster than parsing each of its words.
+bool may_have_timestamp(std::string_view line) {
+  constexpr std::size_t digits_min = 6;
+  constexpr std::size_t date_bytes_max = 32;
+  line = line.substr(0, bracket_bytes_max + date_bytes_max);
+  for (std::size_t at = line.find(':', 1); at < line.size() - 1; at = line.find(':', at + 1)) {
+    if (is_digit(line[at - 1]) && is_digit(line[at + 1])) return true;
+  }
+  std::size_t digits = 0;
+  for (const char c : line.substr(0, words_bytes_max + digits_min)) {
+    digits = is_digit(c) ? digits + 1 : 0;
+    if (digits == digits_min) return true;
+  }
+  return false;
 }
 
 }  // namespace
@@ -253,8 +272,9 @@ bool event_time::read_again(std::string_view line) {
 //   5. Try the timestamp fields of logfmt.
 //   6. Try any format at each of the first few words, and then a date in square brackets.
 // Step 6 is slow and may find a date inside the message. It therefore never replaces a format from
-// step 4, and after `undated_max` lines without a timestamp it runs only on every 64th line.
-bool event_time::read(std::string_view line) {
+// step 4. After `undated_max` lines without a timestamp, it runs only on likely lines and on every
+// 64th line.
+bool event_time::read_any(std::string_view line) {
   if (line.starts_with(byte_order_mark)) line.remove_prefix(byte_order_mark.size());
   if (line.empty() || line.front() == '\t') return false;
   if (line.front() == ' ' && !is_padded(line)) return false;
@@ -274,10 +294,40 @@ bool event_time::read(std::string_view line) {
   std::size_t at = behind_marks(line);
   at += weekday_size(line.substr(at));
   bool dated = read_at(line, at, false) || read_fields(line);
-  const bool search = undated_ < undated_max || undated_ % 64 == 0;
-  if (!dated && search) dated = read_behind_words(line, at) || read_bracketed(line);
+  const bool search = !dated && (undated_ < undated_max || undated_ % 64 == 0 ||
+                                 (!limits_search_ && may_have_timestamp(line)));
+  if (search) dated = read_behind_words(line, at) || read_bracketed(line);
   if (dated) undated_ = 0;
   return dated;
+}
+
+bool event_time::read_by_format(std::string_view line) {
+  std::string_view time = format_->fit(line).time;
+  if (time.empty()) return false;
+  // The text is a copy if the line has colours. Otherwise, include the rest of the line, because
+  // the cache of the last second needs to see what follows the timestamp.
+  const std::less_equal<const char*> not_after;
+  if (not_after(line.data(), time.data()) && not_after(time.data(), &line.back())) {
+    const auto offset = static_cast<std::size_t>(time.data() - line.data());
+    time = line.substr(offset);
+    format_time_leads_ = offset == 0 || (offset == 1 && line[0] == '[');
+  }
+  std::swap(known_, known_in_format_);
+  bool dated = read_any(time);
+  if (!dated && known_) {  // A format may have several kinds of timestamp.
+    known_.reset();
+    dated = read_any(time);
+  }
+  std::swap(known_, known_in_format_);
+  return dated;
+}
+
+bool event_time::read(std::string_view entry) {
+  if (format_ == nullptr) return read_any(entry);
+  // A timestamp at the start of a line is found faster without the format.
+  const bool tries_first = format_time_leads_;
+  if (tries_first && read_any(entry)) return true;
+  return read_by_format(entry.substr(0, entry.find('\n'))) || (!tries_first && read_any(entry));
 }
 
 std::optional<std::uint64_t> event_time::own_date(std::string_view line) {

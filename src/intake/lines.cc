@@ -57,7 +57,9 @@ std::uint64_t future_ns(std::uint64_t ms) {
 class line_reader {
  public:
   line_reader(line_dates dates, std::uint64_t undated_ns, delivery& to)
-      : dates_(dates), undated_ns_(undated_ns), to_(to), written_(to.now_ms()) {}
+      : dates_(dates), undated_ns_(undated_ns), to_(to), written_(to.now_ms()) {
+    written_.limit_search();
+  }
 
   void add(std::string_view text) {
     const bool dated = has_own_date(dates_, text);

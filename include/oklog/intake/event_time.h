@@ -11,6 +11,10 @@
 #include "oklog/base/date_text.h"
 #include "oklog/base/time_zone.h"
 
+namespace oklog {
+class log_format;
+}
+
 namespace oklog::intake {
 
 // Assigns timestamps to the lines of one file, in order. It tries the previous line's timestamp
@@ -40,6 +44,13 @@ class event_time {
     previous_time_of_day_ = previous;
   }
   std::optional<std::int64_t> previous_time_of_day() const { return previous_time_of_day_; }
+
+  // Makes entries get the timestamp that their log format identifies, if they have one. `format`
+  // may be null, and must otherwise stay valid while lines are read.
+  void set_format(const log_format* format) { format_ = format; }
+  // After many lines without a timestamp, looks for one inside only every 64th line. Pushes need
+  // this, because a push that is retried during an upgrade must get the same record IDs.
+  void limit_search() { limits_search_ = true; }
 
   // Updates the modification time after the file has grown.
   void set_written(std::uint64_t ms) {
@@ -82,7 +93,9 @@ class event_time {
     std::uint64_t ms = 0;
   };
 
-  bool read(std::string_view line);
+  bool read(std::string_view entry);
+  bool read_by_format(std::string_view line);
+  bool read_any(std::string_view line);
   bool read_again(std::string_view line);
   bool read_fields(std::string_view line);
   bool read_time_of_day(std::string_view line);
@@ -106,6 +119,10 @@ class event_time {
   bool accepts_times_of_day_ = false;
   std::optional<std::int64_t> previous_time_of_day_;
   std::optional<place> known_;
+  const log_format* format_ = nullptr;
+  std::optional<place> known_in_format_;  // Like `known_`, for the timestamps of `format_`.
+  bool format_time_leads_ = false;        // True if the last such timestamp began its line.
+  bool limits_search_ = false;
   std::optional<named_second> second_;
   unsigned undated_ = 0;  // The number of lines since the last timestamp.
 };
