@@ -23,7 +23,7 @@ constexpr std::pair<std::string_view, std::string_view> ambiguous[] = {
     {"forward", "api"},      {"forward", "addr.file"}, {"forward", "time"},
     {"forward", "tls.cert"}, {"forward", "tls.key"},   {"query", "topic"},
     {"stream", "topic"},     {"grep", "topic"},        {"tail", "topic"},
-    {"logs", "topic"},       {"patterns", "files"}};
+    {"logs", "topic"},       {"patterns", "files"},    {"forward", "format"}};
 
 // OKLOG_LIST and OKLOG_EXTRACT reach only the commands that had these flags first.
 bool gained_flag_later(const std::string& verb, const std::string& flag) {

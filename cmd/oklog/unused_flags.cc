@@ -116,10 +116,20 @@ constexpr unused_rule unused_rules[] = {
 
     // These flags configure an input that is not in use. Inputs in -config have their own keys.
     {.commands = input_readers,
-     .names = "exclude,start,multiline,limit",
+     .names = "exclude,start,limit",
      .without = "file,system",
      .modes = agent_or_once},
     {.commands = input_readers, .names = "time", .without = "file,system", .modes = "agent"},
+    {.commands = input_readers,
+     .names = "format,multiline",
+     .without = "file,system,journal,journal.unit,journal.priority,journal.match,journal.boot,"
+                "journal.start,journal.fields",
+     .modes = "agent",
+     .reason = "without -file, -system or -journal"},
+    {.commands = "forward",
+     .names = "new-defaults",
+     .modes = "once",
+     .reason = "when sending standard input or files once"},
     {.commands = input_readers, .names = "zone", .with = "time=now", .modes = "agent"},
     {.commands = input_readers,
      .names = "exec.interval",

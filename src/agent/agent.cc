@@ -28,6 +28,7 @@ constexpr duration look_for_changes_each = std::chrono::seconds(1);
 constexpr duration refresh_welcome_each = std::chrono::seconds(15);
 constexpr std::int64_t clocks_differ_ms = 1000;
 constexpr std::int64_t offset_logged_from_ms = 5000;
+constexpr duration formats_checked_each = std::chrono::seconds(2);
 constexpr duration long_wait_min = std::chrono::minutes(1);
 constexpr duration long_wait_logged_each = std::chrono::minutes(10);
 constexpr duration contact_check = std::chrono::milliseconds(100);
@@ -87,6 +88,22 @@ agent::agent(env::environment env, const forward_config& config, forward_metrics
           [this](const session::welcome& update) { hear_update(update); }),
       only_tls_(name_only_tls(config.targets.empty() ? config.fleet.nodes : config.targets)) {}
 
+env::awaitable<void> agent::begin_formats() {
+  std::optional<input::position> defaults = config_.formats->restore(sink_->states());
+  if (defaults && spool_->on_disk() && !config_.piped) {
+    const std::span<const input::piece> nothing;
+    (void)co_await sink_->add(0, nothing, std::move(*defaults));
+  }
+  if (!config_.formats->has_file()) co_return;
+  tasks_.spawn(env::every(env_.loop, formats_checked_each,
+                          [this] { return config_.formats->reload_file(env_); }));
+}
+
+std::string agent::config_warning() const {
+  const std::string warning = config_.config_warning ? config_.config_warning() : "";
+  return warning.empty() ? config_.formats->file_error() : warning;
+}
+
 env::awaitable<result<>> agent::start() {
   if (config_.spool.empty()) {
     spool_ = std::make_unique<spool>();
@@ -124,6 +141,7 @@ env::awaitable<result<>> agent::start() {
   retrier_ = std::make_unique<block_retrier>(
       *parts_, [this] { return everybody(); }, [this] { renew_sessions(); });
   tasks_.spawn(sink_->write_blocks());
+  co_await begin_formats();
   if (config_.output.empty()) {
     begin_lanes();
   } else {
@@ -609,6 +627,7 @@ env::awaitable<void> agent::read_secrets_again() {
 
 void agent::reload() {
   tasks_.spawn(read_secrets_again());
+  tasks_.spawn(config_.formats->reload_file(env_));
   for (const auto& source : inputs_) source->reload();
 }
 
@@ -767,7 +786,7 @@ fleet::agent_report agent::describe() const {
   } else {
     r.error = long_wait();
   }
-  if (config_.config_warning) r.config_warning = config_.config_warning();
+  r.config_warning = config_warning();
   if (r.error.empty()) r.error = r.config_warning;
   std::map<std::string, fleet::input_report> by_name;
   for (const input::source_status& s : sources()) {
@@ -882,6 +901,23 @@ std::string quoted(const std::string& value) {
   return out + "\"";
 }
 
+ordered_json input_status_json(const input::source_status& s, double bytes_a_second) {
+  ordered_json one;
+  one["name"] = s.name;
+  if (!s.input.empty()) one["input"] = s.input;
+  if (!s.format.empty()) one["format"] = s.format;
+  one["lines"] = s.lines;
+  one["bytes"] = s.bytes;
+  one["bytes_a_second"] = bytes_a_second;
+  one["position"] = s.offset;
+  one["behind"] = s.behind;
+  one["held_back"] = s.held_back;
+  one["dropped"] = s.dropped;
+  if (!s.error.empty()) one["error"] = s.error;
+  if (!s.note.empty()) one["note"] = s.note;
+  return one;
+}
+
 }  // namespace
 
 std::string agent::status_json() const {
@@ -901,7 +937,9 @@ std::string agent::status_json() const {
   }
   if (home_) out["cluster"] = home_->id();
   if (fleet_) out["fleet"] = parse_ordered_json(fleet_->status_json());
-  if (config_.config_warning) out["config_warning"] = config_.config_warning();
+  const std::string warning = config_warning();
+  if (config_.config_warning || !warning.empty()) out["config_warning"] = warning;
+  if (config_.formats->keeps_old_defaults()) out["old_defaults"] = config_.formats->defaults_note();
   out["ingesters_known"] = learned_.size();
   if (sink_) {
     std::uint64_t aside = 0;
@@ -928,20 +966,9 @@ std::string agent::status_json() const {
   }
   out["inputs"] = ordered_json::array();
   for (const input::source_status& s : sources()) {
-    ordered_json one;
-    one["name"] = s.name;
-    if (!s.input.empty()) one["input"] = s.input;
-    one["lines"] = s.lines;
-    one["bytes"] = s.bytes;
     const auto measured = rates_.find(s.name);
-    one["bytes_a_second"] = measured == rates_.end() ? 0.0 : measured->second.bytes_a_second;
-    one["position"] = s.offset;
-    one["behind"] = s.behind;
-    one["held_back"] = s.held_back;
-    one["dropped"] = s.dropped;
-    if (!s.error.empty()) one["error"] = s.error;
-    if (!s.note.empty()) one["note"] = s.note;
-    out["inputs"].push_back(std::move(one));
+    const double rate = measured == rates_.end() ? 0.0 : measured->second.bytes_a_second;
+    out["inputs"].push_back(input_status_json(s, rate));
   }
   out["losses"] = ordered_json::array();
   for (const loss::entry& e : env_.losses->entries()) {

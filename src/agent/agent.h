@@ -137,6 +137,8 @@ class agent {
   void measure_busy();
   void forget_rates();
   env::awaitable<void> read_secrets_again();
+  env::awaitable<void> begin_formats();
+  std::string config_warning() const;
   bool all_acknowledged() const;
   std::uint64_t read_until_ms() const;
   bool all_read() const;

@@ -190,11 +190,12 @@ env::awaitable<result<>> forwarder::impl::serve_api() {
 }
 
 // Where lines are not to wait, or are to be kept on disk, the spool takes them from the start, and
-// where they have dates, which plain lines cannot carry. Else
+// where they have dates or are joined, which plain lines cannot carry. Else
 // nobody is looked for before there is something to send: Go's ingesters take a greeting for a
 // line.
 bool forwarder::impl::spools_at_once() const {
-  return !config_.spool.empty() || config_.dates || config_.on_full != full_policy::block;
+  return !config_.spool.empty() || config_.dates ||
+         (config_.piped && config_.piped->joins_lines()) || config_.on_full != full_policy::block;
 }
 
 env::awaitable<void> forwarder::impl::read_first() {
@@ -213,6 +214,7 @@ void forwarder::impl::take_first(std::string buffer, const result<std::size_t>& 
 void forwarder::impl::add_pipe_input() {
   auto lines = std::make_unique<input::line_input>(env_, std::move(pipe_), "", config_.dates);
   if (config_.csv) lines->set_csv(*config_.csv, !config_.fail_fast);
+  if (config_.piped) lines->set_format(*config_.piped);
   inputs_.push_back(std::move(lines));
 }
 

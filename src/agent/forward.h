@@ -54,6 +54,7 @@ struct forward_config {
   std::string prefix;                     // in front of each line of standard input, with its space
   std::optional<input::own_dates> dates;  // of standard input; nothing: it is dated as it is read
   std::optional<csv_layout> csv;  // This is set if standard input or the sent files are CSV.
+  std::optional<input::piped_format> piped;  // This is set for standard input and sent files.
   std::optional<env::endpoint> api;       // where /metrics, /health and /-/status are served
   tls_options tls;  // of that port: plain connections alone where it has no certificate
   std::string addr_file;

@@ -96,6 +96,7 @@ std::vector<std::string> own_agent::attention() const {
   if (const std::string wait = agent_->long_wait(); !wait.empty()) {
     all.push_back("in this node's own agent, " + wait);
   }
+  if (!config_.formats->file_error().empty()) all.push_back(config_.formats->file_error());
   if (ended_) {
     all.push_back(
         "this node has stopped reading its machine's logs. Find the cause in the node's log, fix "

@@ -45,6 +45,7 @@ class own_agent {
   std::string source_metrics() const { return agent_ ? agent_->source_metrics() : ""; }
   // Returns warnings about sources that cannot be read.
   std::vector<std::string> attention() const;
+  bool keeps_old_defaults() const { return config_.formats->keeps_old_defaults(); }
 
  private:
   class caller;

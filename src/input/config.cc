@@ -178,7 +178,7 @@ std::vector<config_flag> peek_flags(std::string_view text) {
 std::string parse_multiline(std::string_view word) {
   const std::string folded = fold_ascii(word);
   for (const char* const no : {"false", "no", "none", "off"}) {
-    if (folded == no) return {};
+    if (folded == no) return std::string(no_multiline);
   }
   for (const char* const yes : {"true", "yes", "on"}) {
     if (folded == yes) return "auto";

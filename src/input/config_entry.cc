@@ -143,7 +143,7 @@ result<> read_path(file_rule& rule, const yaml_node& node, const std::string& ke
   return {};
 }
 
-constexpr std::array<input_key, 13> input_keys{{
+constexpr std::array<input_key, 14> input_keys{{
     {"name",
      [](file_rule& rule, const yaml_node& node, const std::string& key) -> result<> {
        TRY_LET(rule.name, read_name(node, key));
@@ -188,6 +188,11 @@ constexpr std::array<input_key, 13> input_keys{{
        rule.multiline = parse_multiline(word);
        return {};
      }},
+    {"format",
+     [](file_rule& rule, const yaml_node& node, const std::string& key) -> result<> {
+       TRY_LET(rule.format, read_word(node, key));
+       return {};
+     }},
     {"limit",
      [](file_rule& rule, const yaml_node& node, const std::string& key) -> result<> {
        TRY_LET(const std::string word, read_word(node, key));
@@ -217,7 +222,7 @@ result<file_rule> read_file_rule(const yaml_node& node, const std::string& where
     if (known == input_keys.end()) {
       return wrong(entry.key, part_of(where, name),
                    "unknown key. A file input accepts name, path, exclude, topic, labels, start, "
-                   "time, zone, multiline, limit and pod_labels");
+                   "time, zone, multiline, format, limit and pod_labels");
     }
     TRY(known->read(rule, entry.value, part_of(where, name)));
   }

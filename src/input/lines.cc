@@ -4,10 +4,13 @@
 #include <utility>
 
 #include "input/event_time.h"
+#include "input/file/entry_starts.h"
 #include "input/file/file_dates.h"
+#include "input/file/stream_format.h"
 #include "input/report_loss.h"
 #include "oklog/base/find_bytes.h"
 #include "oklog/base/line_ends.h"
+#include "oklog/input/agent_formats.h"
 
 namespace oklog::input {
 namespace {
@@ -15,6 +18,9 @@ namespace {
 constexpr std::size_t lines_read_bytes = std::size_t{128} * 1024;
 // At most this much is read from the pipe after a signal. No pipe buffer is this large.
 constexpr std::size_t last_read_bytes_max = std::size_t{2} * 1024 * 1024;
+// An entry counts as complete if the writer pauses for this long.
+constexpr duration piped_entry_wait = std::chrono::seconds(1);
+constexpr duration new_stream_pause = std::chrono::milliseconds(2);
 
 }  // namespace
 
@@ -38,6 +44,17 @@ struct line_input::dater {
   file_dates order;
 };
 
+bool piped_format::joins_lines() const {
+  return multiline.empty() ? !format.empty() && format != no_format : multiline != no_multiline;
+}
+
+struct line_input::format_state {
+  piped_format options;
+  std::optional<record_starts> general = {};  // This is set if lines are joined.
+  stream_format current = {};
+  format_ptr labelled = {};  // The format in the label of the open stream.
+};
+
 line_input::line_input(const env::environment& env, std::unique_ptr<env::stream> from,
                        std::string prefix, std::optional<own_dates> dates)
     : env_(env),
@@ -52,6 +69,15 @@ void line_input::set_csv(const csv_layout& layout, bool may_pause) {
   read_end_ = may_pause ? text_end::paused : text_end::open;
 }
 
+void line_input::set_format(piped_format format) {
+  if (format.joins_lines() && format.multiline.empty()) format.multiline = "auto";
+  format_ = std::make_unique<format_state>(format_state{std::move(format)});
+  if (!format_->options.joins_lines()) return;
+  if (auto rule = record_starts::make(format_->options.multiline)) {
+    format_->general = std::move(*rule);
+  }
+}
+
 bool line_input::finish() {
   finishing_ = true;
   reading_.stop();
@@ -61,6 +87,11 @@ bool line_input::finish() {
 env::awaitable<result<>> line_input::run(sink& to) {
   splitter_ = std::make_unique<line_splitter>(to.line_bytes_max());
   stream_ = to.open(of_);
+  if (format_) {
+    format_setting setting = make_format_setting(to, format_->options.format, {});
+    setting.hint = format_->options.hint;
+    format_->current.update(setting);
+  }
   reading_.spawn(read_all(&to));
   co_await reading_.join();
   const auto stopped = co_await env::is_cancelled();
@@ -81,12 +112,24 @@ env::awaitable<void> line_input::read_all(sink* to) {
   while (!ended_) {
     const auto stopped = co_await env::is_cancelled();
     if (stopped || finishing_) co_return;
-    const auto n = co_await from_->read_some(buffer.data(), buffer.size());
+    const auto n = co_await read_some(&buffer, to);
     if (!n && n.error().code == errc::cancelled) co_return;
     if (!n) outcome_ = n.error();
     ended_ = !n || *n == 0;
     if (!ended_) co_await take(std::string_view(buffer.data(), *n), to);
   }
+}
+
+// Passes on an incomplete entry if the writer pauses.
+env::awaitable<result<std::size_t>> line_input::read_some(std::string* buffer, sink* to) {
+  if (!csv_ && !open_rows_.empty()) {
+    auto timed = env::with_timeout(env_.loop, piped_entry_wait, "the next line",
+                                   from_->read_some(buffer->data(), buffer->size()));
+    auto n = co_await std::move(timed);
+    if (n || n.error().code != errc::timeout) co_return n;
+    co_await pass_rows(text_end::closed, to);
+  }
+  co_return co_await from_->read_some(buffer->data(), buffer->size());
 }
 
 // Delivers the lines that were written to the pipe before the stop was requested.
@@ -113,14 +156,50 @@ env::awaitable<void> line_input::take(std::string_view bytes, sink* to) {
   line_piece next;
   while (splitter_->next(bytes, next)) co_await pass_on(next, to);
   const text_end end = splitter_->held_bytes() == 0 ? read_end_ : text_end::open;
-  if (csv_) co_await pass_rows(end, to);
+  co_await pass_rows(end, to);
+}
+
+// Begins a stream with the format's label once the format is known.
+env::awaitable<void> line_input::follow_format(std::string_view lines, sink* to) {
+  format_->current.examine(lines);
+  if (format_->current.format() == format_->labelled) co_return;
+  format_->labelled = format_->current.format();
+  status_.format = format_->labelled->name();
+  // The new stream's lines must sort after the earlier lines.
+  if (status_.lines > 0) co_await env_.loop.sleep(new_stream_pause);
+  if (dater_) dater_->order.begin_stream();
+  if (dater_) dater_->times.set_format(format_->labelled.get());
+  origin labelled = of_;
+  std::vector<label> labels{{std::string(format_label), status_.format}};
+  labelled.labels = std::make_shared<const label_set>(std::move(labels));
+  to->close(stream_);
+  stream_ = to->open(labelled);
+}
+
+// Finds the CSV rows or the entries in `open_rows_` that span lines.
+csv_rows line_input::find_rows(text_end end) const {
+  const std::string_view lines = open_rows_;
+  if (csv_) return find_csv_rows(lines, *csv_, end);
+  entry_starts rule{&*format_->general};
+  if (format_->options.multiline == "auto") rule.format = format_->labelled.get();
+  std::vector<std::uint32_t> ends = rule.complete_entries(lines, end == text_end::closed);
+  // A longer entry would leave no room for the next read.
+  if (lines.size() - (ends.empty() ? 0 : ends.back()) >= sink::add_bytes_max - lines_read_bytes) {
+    ends = rule.complete_entries(lines, true);
+  }
+  csv_rows rows;
+  for (const std::size_t next : ends) {
+    if (lines.find('\n', rows.settled) + 1 < next) rows.joined.push_back({rows.settled, next});
+    rows.settled = next;
+  }
+  return rows;
 }
 
 // Passes on the lines in `open_rows_`, except for a last row that may still be completed.
 env::awaitable<void> line_input::pass_rows(text_end end, sink* to) {
   if (open_rows_.empty()) co_return;
   const std::string_view lines = open_rows_;
-  const csv_rows rows = find_csv_rows(lines, *csv_, end);
+  const csv_rows rows = find_rows(end);
   if (rows.has_unclosed && !std::exchange(reported_quote_, true)) {
     report(*to, "input_quote_unclosed");
   }
@@ -138,13 +217,15 @@ env::awaitable<void> line_input::pass_rows(text_end end, sink* to) {
 env::awaitable<void> line_input::pass_on(line_piece next, sink* to) {
   const bool is_lines = next.kind == line_piece::kind::lines;
   const bool continuation = next.kind == line_piece::kind::continuation;
+  if (format_ && !continuation) co_await follow_format(next.text, to);
   if (open_rows_.size() + next.text.size() > sink::add_bytes_max) {
     co_await pass_rows(text_end::open, to);
   }
   // The sink limits the size of a batch, so long lines cannot share one with held lines.
   const bool fits = open_rows_.size() + next.text.size() <= sink::add_bytes_max &&
                     (is_lines || next.text.size() < to->line_bytes_max());
-  if (csv_ && fits && !continuation) {
+  const bool joins = csv_ || (format_ && format_->general);
+  if (joins && fits && !continuation) {
     open_rows_ += next.text;
     if (!is_lines) open_rows_ += '\n';
     co_return;

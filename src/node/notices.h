@@ -483,6 +483,10 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"standing_query_stuck", "{detail}"},
     {"fleet_problem", "{detail}"},
     {"local_input_failing", "{detail}"},
+    {"local_old_defaults",
+     "this node splits the lines of its own inputs and names their services as an earlier version "
+     "did, because that version began to read them. To join multiline entries and name services "
+     "after their programs, restart the node once with -new-defaults"},
     {"foreign_node_refused", "{detail}"},
     {"labels_waiting", "{detail}"},
     {"old_node_excluded", "{detail}"},

@@ -300,6 +300,7 @@ void status_reporter::add_reports_of_parts(api::node_status& s) const {
   if (of_.local != nullptr) {
     s.agent = of_.local->status_json();
     add_notices(s.attention, "local_input_failing", of_.local->attention());
+    if (of_.local->keeps_old_defaults()) s.notes.push_back(make_notice("local_old_defaults"));
   }
   if (of_.config != nullptr) add_notices(s.attention, config_notices(*of_.config));
   add_notices(s.attention, of_.tls->attention());

@@ -71,7 +71,7 @@ TEST_CASE("config: an error message includes the line number, the key and the ex
           "[input]") {
   CHECK(complaint("inputs:\n  - path: /a\n    strat: end\n") ==
         "line 3: inputs[0].strat: unknown key. A file input accepts name, path, exclude, topic, "
-        "labels, start, time, zone, multiline, limit and pod_labels");
+        "labels, start, time, zone, multiline, format, limit and pod_labels");
   CHECK(complaint("inputs:\n  - path: /a\n    start: middle\n") ==
         "line 3: inputs[0].start: \"middle\" is not one of auto, beginning, end");
   CHECK(complaint("inputs:\n  - topic: a\n") == "line 2: inputs[0]: no path was specified");
@@ -112,8 +112,8 @@ TEST_CASE("config: the multiline setting accepts all YAML spellings of true and 
     REQUIRE(read);
     return read->files[0].multiline;
   };
-  for (const char* no : {"false", "No", "none", "OFF", "\"\"", "'false'"})
-    CHECK(read_as(no).empty());
+  for (const char* no : {"false", "No", "none", "OFF", "'false'"}) CHECK(read_as(no) == "none");
+  CHECK(read_as("\"\"").empty());
   for (const char* yes : {"true", "Yes", "on", "auto"}) CHECK(read_as(yes) == "auto");
   CHECK(read_as("dated") == "dated");
   CHECK(read_as("'^no'") == "^no");

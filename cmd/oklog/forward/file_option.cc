@@ -100,10 +100,19 @@ class file_option final : public input_option {
         "start", start_,
         "where to begin reading files that already exist when the agent first starts: beginning, "
         "end, or auto (the beginning, unless the file has not changed for over a day)");
-    to.add("multiline", multiline_,
-           "join multi-line messages: auto (stack traces and indented lines), dated (lines without "
-           "a timestamp continue the previous one), or a regex that matches the first line of a "
-           "message");
+    to.add(
+        "multiline", multiline_,
+        "join multi-line messages: auto (stack traces and indented lines), dated (lines without "
+        "a timestamp continue the previous one), none, or a regex that matches the first line of "
+        "a message (default: auto for -system and for followed files in a known log format)");
+    to.add("format", format_,
+           "log format of the lines, such as postgresql, or none (default: recognised from the "
+           "lines; see `oklog formats`)");
+    to.add("formats", formats_file_,
+           "YAML file with custom log formats, which is reloaded when it changes");
+    to.add("new-defaults", new_defaults_,
+           "join multi-line entries and name services after their programs, even if version 0.6.0 "
+           "or earlier began to read these logs. The agent remembers this choice");
     to.add("time", time_,
            "which timestamp each line gets: now (the time it is read), line (the timestamp in its "
            "text), or auto (the timestamp in its text if the line was written over a minute ago)");
@@ -141,6 +150,7 @@ class file_option final : public input_option {
   }
 
   result<inputs> make(env::environment env, agent_place& place) override {
+    TRY(prepare_formats(env.fs, place));
     std::vector<input::file_rule> typed;
     if (system_ || !paths_.empty()) {
       place.system_journal = system_ && can_read_whole_journal(env);
@@ -182,6 +192,7 @@ class file_option final : public input_option {
         const auto gives = [&rule](std::string_view name) { return may_have_label(rule, name); };
         TRY(input::check_topic_labels(rule.topic, place.labels, gives));
         TRY(check_zone(rule, *place.zones));
+        TRY(check_format(rule.format, "format", place));
       }
       options.source = input::make_config_file(env, config_);
     }
@@ -213,6 +224,7 @@ class file_option final : public input_option {
                       const std::vector<std::string>& files,
                       node::forward_config& config) override {
     if (from.typed("pod-labels")) return fail(errc::invalid, "-pod-labels applies only to -file");
+    TRY(apply_piped_format(from, env.fs, files, config));
     const auto time = input::parse_line_time(time_);
     if (!time) return with_context("-time", time.error());
     const std::uint64_t written = last_written(env.fs, files);
@@ -247,6 +259,38 @@ class file_option final : public input_option {
   }
 
  private:
+  // An agent in a fleet may receive the format later.
+  static result<> check_format(const std::string& name, const char* key, const agent_place& place) {
+    if (name.empty() || name == no_format || place.by_fleet) return {};
+    const auto format = place.formats->known().require(name);
+    return format ? result<>() : with_context(key, format.error());
+  }
+
+  result<> prepare_formats(env::filesystem& fs, agent_place& place) const {
+    if (!formats_file_.empty()) {
+      const auto loaded = place.formats->load_file(fs, formats_file_);
+      if (!loaded) return with_context("-formats", loaded.error());
+    }
+    if (new_defaults_) place.formats->request_new_defaults();
+    place.format = format_;
+    place.multiline = input::parse_multiline(multiline_);
+    return check_format(format_, "-format", place);
+  }
+
+  result<> apply_piped_format(const flags& from, env::filesystem& fs,
+                              const std::vector<std::string>& files,
+                              node::forward_config& config) const {
+    agent_place place;
+    place.formats = config.formats;
+    TRY(prepare_formats(fs, place));
+    // OKLOG_MULTILINE is meant for this machine's agent, and has never joined piped lines.
+    config.piped = input::piped_format{format_, from.typed("multiline") ? place.multiline : ""};
+    for (const std::string& file : files) config.piped->hint += whole_path(file) + " ";
+    input::file_rule rule{{"-"}};
+    rule.multiline = config.piped->multiline;
+    return input::check_rule(rule);
+  }
+
   // Returns the latest modification time of the files in Unix milliseconds, or 0 if there are none.
   static std::uint64_t last_written(env::filesystem& fs, const std::vector<std::string>& files) {
     std::int64_t last = 0;
@@ -279,6 +323,7 @@ class file_option final : public input_option {
     }
     if (system_) {
       TRY_LET(rules.emplace_back(), typed_rule(fs, {system_files}));
+      rules.back().is_system = true;
       if (with_journal) rules.back().exclude.emplace_back(copies_of_journal);
     }
     return rules;
@@ -294,6 +339,7 @@ class file_option final : public input_option {
     rule.exclude = exclude_;
     rule.pod_labels = pod_labels();
     rule.multiline = input::parse_multiline(multiline_);
+    rule.format = format_;
     auto start = input::parse_file_start(start_);
     if (!start) return with_context("-start", start.error());
     rule.start = *start;
@@ -317,6 +363,8 @@ class file_option final : public input_option {
   std::vector<std::string> pod_labels_;
   std::string start_ = "auto";
   std::string multiline_;
+  std::string format_;
+  std::string formats_file_;
   std::string time_ = "auto";
   std::string zone_;
   std::string limit_;
@@ -325,6 +373,7 @@ class file_option final : public input_option {
   kubernetes_flags kubernetes_;
   bool system_ = false;
   bool check_ = false;
+  bool new_defaults_ = false;
 };
 
 }  // namespace

@@ -274,6 +274,7 @@ int run_agent(node::forward_config config, const input_options& options, const f
   place.zones = machine_zones(world.env());
   place.labels = config.labels;
   place.variables = given.variables;
+  place.formats = config.formats;
   auto all = make_inputs(options, node::with_loss_log(world.env(), config), place);
   if (!all) return say(f.verb().c_str(), all.error().what, exit_usage);
   const auto may_give = [&](std::string_view name) {

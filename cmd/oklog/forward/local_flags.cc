@@ -66,6 +66,7 @@ std::optional<int> local_flags::apply(const flags& from, const configured_words&
   agent_place place;
   place.labels = how.labels;
   place.variables = config.variables;
+  place.formats = how.formats;
   place.id = how.fleet.id;
   place.state = how.spool;
   place.ca = of.tls.ca;

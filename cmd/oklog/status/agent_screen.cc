@@ -154,6 +154,7 @@ std::vector<std::string> agent_notes(const ordered_json& status) {
     const std::string note = agent_text(source, "note");
     if (!note.empty()) all.push_back(agent_text(source, "name") + ": " + note);
   }
+  if (std::string note = agent_text(status, "old_defaults"); !note.empty()) all.push_back(note);
   return all;
 }
 
@@ -168,11 +169,16 @@ std::string agent_screen(const ordered_json& status, bool wrap) {
          fleet_text(member_in(status, "fleet"));
   std::vector<std::vector<std::string>> rows{
       {"INPUT", "LINES", "READ", "RATE", "BEHIND", "HELD BACK", "DROPPED"}};
+  const bool has_formats = std::ranges::any_of(
+      list_in(status, "inputs"), [](const ordered_json& s) { return s.contains("format"); });
+  if (has_formats) rows.back().emplace_back("FORMAT");
   for (const ordered_json& s : list_in(status, "inputs")) {
     if (!agent_text(s, "note").empty()) continue;
     rows.push_back({agent_text(s, "name"), count_text(count_in(s, "lines")),
                     bytes_text(count_in(s, "bytes")), rate_text(s), behind_text(s),
                     bytes_text(count_in(s, "held_back")), count_text(count_in(s, "dropped"))});
+    const std::string format = agent_text(s, "format");
+    if (has_formats) rows.back().push_back(format.empty() ? "-" : format);
   }
   if (rows.size() > 1) out += "\n" + columns(rows);
   const std::vector<std::string> notes = agent_notes(status);

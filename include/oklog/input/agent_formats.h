@@ -41,8 +41,8 @@ class agent_formats {
   const std::string& file_error() const { return file_error_; }
 
   // Returns true if the agent's state comes from version 0.6.0 or earlier, and the user has not
-  // passed -new-defaults. Inputs may then add the format's label, but must split and timestamp
-  // lines, and name services, as that version did.
+  // passed -new-defaults. Inputs may then add the format's label, but must split lines and name
+  // services as that version did.
   bool keeps_old_defaults() const { return keeps_old_defaults_; }
   void request_new_defaults() { wants_new_defaults_ = true; }
   // Examines the saved states before any input runs. Returns the position that records the use of

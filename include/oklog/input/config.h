@@ -18,6 +18,7 @@
 #include <string_view>
 #include <vector>
 
+#include "oklog/input/agent_formats.h"
 #include "oklog/input/allowance.h"
 #include "oklog/input/files.h"
 #include "oklog/input/journal.h"
@@ -151,8 +152,8 @@ result<std::unique_ptr<agent_inputs>> make_agent_inputs(env::environment env,
                                                         agent_inputs_options options);
 
 // Normalises a `multiline` setting to "auto", "dated", a regex that matches the first line of a
-// record, or an empty string if lines are not joined. The words "false", "no", "none" and "off"
-// become the empty string, and "true", "yes" and "on" become "auto".
+// record, "none" if lines are not joined, or an empty string for the default. The words "false",
+// "no" and "off" become "none", and "true", "yes" and "on" become "auto".
 std::string parse_multiline(std::string_view word);
 
 // Parses a keyword such as "auto" or "beginning". On failure, the error lists the valid keywords.

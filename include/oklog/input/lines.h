@@ -25,6 +25,16 @@ struct own_dates {
   date_text::order slashes = date_text::order::unsaid;  // Applies to dates such as 03/04/2026.
 };
 
+// Options for the log format of piped lines.
+struct piped_format {
+  std::string format = {};     // A format's name, "none", or empty to recognize the format.
+  std::string multiline = {};  // See parse_multiline(). It must be valid.
+  std::string hint = {};       // The paths of the files that are sent, if any.
+
+  // Unlike a followed file, a pipe has one record for each line unless the user asks otherwise.
+  bool joins_lines() const;
+};
+
 class line_input final : public input {
  public:
   // `prefix` is prepended to each line. It may be empty, and must include any separating space.
@@ -38,6 +48,10 @@ class line_input final : public input {
   // this before run().
   void set_csv(const csv_layout& layout, bool may_pause);
 
+  // Adds the label of the lines' format, and joins lines if requested. Call this before run(),
+  // and do not combine it with set_origin().
+  void set_format(piped_format format);
+
   // Returns an error if the input failed, or was stopped before its end.
   env::awaitable<result<>> run(sink& to) override;
   // Makes run() read the data that is already in the pipe and then return.
@@ -46,8 +60,11 @@ class line_input final : public input {
 
  private:
   env::awaitable<void> read_all(sink* to);
+  env::awaitable<result<std::size_t>> read_some(std::string* buffer, sink* to);
   env::awaitable<void> read_the_rest(sink* to);
   env::awaitable<void> take(std::string_view bytes, sink* to);
+  env::awaitable<void> follow_format(std::string_view lines, sink* to);
+  csv_rows find_rows(text_end end) const;
   env::awaitable<void> pass_on(line_piece next, sink* to);
   env::awaitable<void> pass_record(std::string_view text, bool continuation, sink* to);
   env::awaitable<void> pass_rows(text_end end, sink* to);
@@ -64,10 +81,12 @@ class line_input final : public input {
   };
 
   struct dater;
+  struct format_state;
 
   env::environment env_;
   std::unique_ptr<env::stream> from_;
   std::unique_ptr<dater> dater_;  // If null, lines get the time at which the sink accepts them.
+  std::unique_ptr<format_state> format_;  // If null, the lines have no format.
   std::string prefix_;
   origin of_{.topic = {}, .labels = {}, .may_drop = true};
   env::task_group reading_;
@@ -77,7 +96,7 @@ class line_input final : public input {
   std::string prefixed_;
   std::optional<csv_layout> csv_;
   text_end read_end_ = text_end::open;  // Describes what may follow each read.
-  std::string open_rows_;               // Holds the lines of a CSV row that is not complete yet.
+  std::string open_rows_;               // Holds the lines of an incomplete CSV row or entry.
   bool reported_quote_ = false;
   bool reported_cr_ = false;
   bool ended_in_cr_ = false;  // True if the last byte that was read is a carriage return.

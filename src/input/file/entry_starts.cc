@@ -62,6 +62,23 @@ std::size_t entry_starts::find(std::string_view lines, std::vector<std::uint32_t
   return undecided.end_range(lines.size());
 }
 
+std::vector<std::uint32_t> entry_starts::complete_entries(std::string_view lines,
+                                                          bool is_final) const {
+  std::vector<std::uint32_t> ends;
+  if (lines.empty()) return ends;
+  const std::size_t unsettled = find(lines, ends);
+  std::erase(ends, 0U);
+  if (is_final) {
+    ends.push_back(static_cast<std::uint32_t>(lines.size()));
+    return ends;
+  }
+  // Each entry begins at the previous end, and is complete only if that is before `unsettled`.
+  while (!ends.empty() && (ends.size() > 1 ? ends[ends.size() - 2] : 0) >= unsettled) {
+    ends.pop_back();
+  }
+  return ends;
+}
+
 void entry_joiner::add(std::string_view line) {
   lines_ += line;
   lines_ += '\n';
@@ -69,14 +86,10 @@ void entry_joiner::add(std::string_view line) {
 
 std::vector<std::size_t> entry_joiner::take(const log_format* format, bool is_final) {
   const record_starts automatic;
-  std::vector<std::uint32_t> ends;
-  const std::size_t unsettled = entry_starts{&automatic, format}.find(lines_, ends);
-  if (is_final) ends.push_back(static_cast<std::uint32_t>(lines_.size()));
   std::vector<std::size_t> sizes;
   std::size_t begin = 0;
-  for (const std::size_t end : ends) {
-    if (end == begin) continue;
-    if (begin >= unsettled && !is_final) break;
+  for (const std::size_t end :
+       entry_starts{&automatic, format}.complete_entries(lines_, is_final)) {
     sizes.push_back(count_line_feeds(std::string_view(lines_).substr(begin, end - begin)));
     begin = end;
   }

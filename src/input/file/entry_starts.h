@@ -23,6 +23,9 @@ struct entry_starts {
   bool joins_lines() const { return general != nullptr || format != nullptr; }
   // Works like record_starts::find(). REQUIRES: joins_lines().
   std::size_t find(std::string_view lines, std::vector<std::uint32_t>& starts) const;
+  // Returns the end offsets of the entries that further lines cannot change, or of all entries if
+  // `is_final` is true. REQUIRES: joins_lines().
+  std::vector<std::uint32_t> complete_entries(std::string_view lines, bool is_final) const;
 };
 
 // Groups lines into entries as `multiline: auto` does, for a source that delivers one line at a

@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 
+#include "input/file/entry_starts.h"
 #include "input/file/file_containers.h"
 #include "input/file/file_text.h"
 #include "oklog/base/find_bytes.h"
@@ -48,11 +49,11 @@ void add_line(std::string_view line, std::uint64_t ms, std::vector<piece>& to) {
 // Groups complete lines into records and returns the number of bytes consumed. A record is held
 // back if it may continue, unless it begins a full read (`full`) and would block progress. No
 // record begins within one of `rows`.
-std::size_t add_records(std::string_view lines, const cut_rules& rules, const dater& date,
-                        bool full, std::vector<piece>& to,
+std::size_t add_records(std::string_view lines, const entry_starts& entries, const cut_rules& rules,
+                        const dater& date, bool full, std::vector<piece>& to,
                         const std::vector<csv_rows::span>& rows = {}) {
   std::vector<std::uint32_t> starts;
-  const std::size_t unsettled = rules.starts->find(lines, starts);
+  const std::size_t unsettled = entries.find(lines, starts);
   std::erase_if(starts, [&rows](std::size_t start) {
     const auto row = std::ranges::upper_bound(rows, start, {}, &csv_rows::span::end);
     return row != rows.end() && row->begin < start;
@@ -79,7 +80,7 @@ std::size_t add_records(std::string_view lines, const cut_rules& rules, const da
 }
 
 // Returns the end of the record that contains the line before `at`.
-std::size_t end_of_record(std::string_view lines, std::size_t at, const record_starts& rule) {
+std::size_t end_of_record(std::string_view lines, std::size_t at, const entry_starts& rule) {
   std::vector<std::uint32_t> starts;
   rule.find(lines, starts);
   const auto next = std::lower_bound(starts.begin(), starts.end(), at);
@@ -111,6 +112,7 @@ class cutter {
   cutter(const cut_position& from, file_format format, const cut_rules& rules)
       : from_(from), format_(format), rules_(rules) {
     out_.after = from;
+    out_.formats = rules.formats;
   }
 
   cut_text run(std::string_view text) {
@@ -129,6 +131,28 @@ class cutter {
     return [times = rules_.times](std::string_view record, std::size_t) {
       return times ? times->date(record) : std::uint64_t{0};
     };
+  }
+
+  // Prepares to split `lines`, in which the stream's format may be recognized.
+  void begin_lines(std::size_t stream, std::string_view lines) {
+    format_ahead_ = out_.formats[stream];
+    entries_.format_begin = format_ahead_.examine(lines);
+    const log_format* const format = format_ahead_.format().get();
+    examined_bytes_ = lines.size();
+    entries_.general = rules_.starts;
+    entries_.format = rules_.joins_by_format ? format : nullptr;
+    if (rules_.times && rules_.dates_by_format) rules_.times->set_format(format);
+  }
+
+  // The lines that are held back will be examined again, so they must not count toward the search.
+  void end_lines(std::size_t stream, std::string_view consumed) {
+    stream_format& format = out_.formats[stream];
+    const bool is_new = format_ahead_.format() != format.format();
+    if (consumed.size() >= (is_new ? entries_.format_begin : examined_bytes_)) {
+      format = format_ahead_;
+    } else {
+      format.examine(consumed);
+    }
   }
 
   void pass(std::size_t bytes) { out_.after.offset += bytes; }
@@ -197,14 +221,17 @@ class cutter {
   // Returns false if the record does not continue there.
   bool take_with_next(std::string_view lines) {
     const std::string_view next = rules_.next.substr(0, rules_.next.find('\0'));
-    if (!rules_.starts || lines.empty() || next.empty() || from_.taken[0] != 0) return false;
+    if (lines.empty() || next.empty() || from_.taken[0] != 0) return false;
+    begin_lines(0, lines);
+    if (!entries_.joins_lines()) return false;
     std::string& joined = out_.made.emplace_back(lines);
     joined += next.substr(0, end_of_lines(next));
-    joined.resize(end_of_record(joined, lines.size(), *rules_.starts));
+    joined.resize(end_of_record(joined, lines.size(), entries_));
     if (joined.size() == lines.size()) return false;
     if (rules_.times) rules_.times->look_ahead(joined);
     std::vector<piece> pieces;
-    add_records(joined, rules_, own_dates(), false, pieces);
+    add_records(joined, entries_, rules_, own_dates(), false, pieces);
+    end_lines(0, lines);
     out_.after.taken[0] = joined.size() - lines.size();
     pass(lines.size());
     add_part(std::move(pieces));
@@ -213,15 +240,20 @@ class cutter {
 
   void take_lines(std::string_view lines, bool full) {
     if (lines.empty()) return;
+    begin_lines(0, lines);
     if (rules_.times) rules_.times->look_ahead(lines);
     std::vector<piece> pieces;
-    pass(add_lines(lines, full, pieces));
+    const std::size_t taken = add_lines(lines, full, pieces);
+    end_lines(0, lines.substr(0, taken));
+    pass(taken);
     add_part(std::move(pieces));
   }
 
   // Returns the number of bytes consumed. See add_records() for `full`.
   std::size_t add_lines(std::string_view lines, bool full, std::vector<piece>& to) {
-    if (rules_.starts) return add_records(lines, rules_, own_dates(), full, to, rows_);
+    if (entries_.joins_lines()) {
+      return add_records(lines, entries_, rules_, own_dates(), full, to, rows_);
+    }
     std::size_t at = 0;
     for (const auto [begin, end] : rows_) {
       add_single_lines(lines.substr(at, begin - at), to);
@@ -271,6 +303,8 @@ class cutter {
     line = line.substr(0, rules_.line_bytes_max);
     out_.after.within_line = true;  // The writer may still continue the line.
     pass(line.size());
+    begin_lines(0, line);
+    end_lines(0, line);
     std::vector<piece> pieces{{line, 0, own_dates()(line, 0), false}};
     add_part(std::move(pieces));
   }
@@ -291,6 +325,8 @@ class cutter {
     if (end == 0) return;
     std::string& decoded = out_.made.emplace_back(decode_utf16(text.substr(0, end), format_));
     if (!decoded.ends_with('\n')) decoded += '\n';
+    const std::size_t first = out_.after.within_line ? decoded.find('\n') + 1 : 0;
+    begin_lines(0, std::string_view(decoded).substr(first));
     if (rules_.times) rules_.times->look_ahead(decoded);
     std::vector<piece> pieces;
     std::string_view lines = decoded;
@@ -304,6 +340,7 @@ class cutter {
     const std::size_t taken =
         decoded.size() - lines.size() +
         add_lines(lines.substr(0, settled), end >= sink::add_bytes_max / 4, pieces);
+    end_lines(0, lines.substr(0, taken - first));
     const bool all = taken == decoded.size();
     out_.after.within_line = open && all;
     pass(all ? end : utf16_bytes(std::string_view(decoded).substr(0, taken)));
@@ -375,6 +412,7 @@ class cutter {
     std::uint64_t done = std::max(end, s.done);
     // An unfinished record that fills the whole read must be sent, or it would block all progress.
     full = full && !s.marks.empty() && s.marks.front().place == from_.offset;
+    begin_lines(number, std::string_view(*s.text).substr(0, s.text->rfind('\n') + 1));
     take_rest(number, s);
     if (s.open) {
       if (rules_.quiet || rules_.last || (full && s.marks.size() == 1)) {
@@ -394,8 +432,9 @@ class cutter {
       return std::prev(behind);
     };
     const dater said = [&](std::string_view, std::size_t at) { return mark_of(at)->ms; };
-    if (rules_.starts) {
-      const std::size_t held = add_records(text, rules_, said, full, pieces);
+    std::size_t held = text.size();
+    if (entries_.joins_lines()) {
+      held = add_records(text, entries_, rules_, said, full, pieces);
       if (held < text.size()) done = mark_of(held)->place;
     } else {
       for (std::size_t at = 0; at < text.size();) {
@@ -404,6 +443,7 @@ class cutter {
         at = next;
       }
     }
+    end_lines(number, text.substr(0, held));
     s.done = done;
     if (pieces.empty()) return;
     note_progress(streams);
@@ -412,14 +452,14 @@ class cutter {
 
   // Completes the stream's last line and last record with text from the next file.
   void take_rest(std::uint8_t number, stream_text& s) {
-    const bool may_go_on = s.open || (rules_.starts != nullptr && !s.marks.empty());
+    const bool may_go_on = s.open || (entries_.joins_lines() && !s.marks.empty());
     if (!may_go_on || rules_.next.empty() || from_.taken[number] != 0) return;
     std::string joined = *s.text;
     const std::map<std::size_t, std::uint64_t> ends = append_next(number, joined);
     if (ends.empty()) return;
     joined.resize(ends.rbegin()->first);
     std::size_t end = s.open ? ends.begin()->first : s.text->size();
-    if (rules_.starts) end = end_of_record(joined, end, *rules_.starts);
+    if (entries_.joins_lines()) end = end_of_record(joined, end, entries_);
     const auto place = ends.find(end);
     const bool too_much = end > sink::add_bytes_max && s.marks.size() > 1;
     if (place == ends.end() || too_much) return;
@@ -460,6 +500,9 @@ class cutter {
   file_format format_;
   const cut_rules& rules_;
   cut_text out_;
+  stream_format format_ahead_;        // The format after all the lines given to begin_lines().
+  std::size_t examined_bytes_ = 0;    // The size of those lines.
+  entry_starts entries_;              // The rule for those lines.
   std::vector<csv_rows::span> rows_;  // These are the CSV rows that find_rows() has joined.
 };
 

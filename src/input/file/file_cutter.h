@@ -18,7 +18,7 @@
 namespace oklog::input {
 
 struct cut_rules {
-  const record_starts* starts = nullptr;  // If null, each line is a record.
+  const record_starts* starts = nullptr;  // If null, each line without a format is a record.
   event_time* times = nullptr;            // If null, lines get the current time.
   std::optional<csv_layout> csv = {};     // If set, the lines of a CSV row form one record.
   // If true, the file has been idle for a while, so an unfinished record counts as complete.
@@ -32,6 +32,9 @@ struct cut_rules {
   by_stream<std::uint64_t> skip = {};
   // Lines longer than this are split into several records.
   std::size_t line_bytes_max = std::size_t{1024} * 1024;
+  by_stream<stream_format> formats = {};  // The log formats at the position.
+  bool joins_by_format = false;           // If true, `starts` must be null or "auto".
+  bool dates_by_format = false;
 };
 
 // A position in a file, without the file's identity.
@@ -56,6 +59,7 @@ struct cut_text {
   cut_position after;            // Includes any text that was skipped after the last part.
   std::deque<std::string> made;  // Owns the decoded text that the pieces point into.
   bool has_unclosed_quote = false;
+  by_stream<stream_format> formats;  // The log formats of the parts, and at `after`.
 };
 
 // `text` is the file's content from `from.offset`, and the pieces point into it. Its size is at

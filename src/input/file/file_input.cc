@@ -14,6 +14,7 @@
 #include "oklog/base/backoff.h"
 #include "oklog/base/text.h"
 #include "oklog/env/task_group.h"
+#include "oklog/input/agent_formats.h"
 #include "oklog/query/csv_columns.h"
 
 namespace oklog::input {
@@ -47,8 +48,8 @@ void file_input::impl::configure(std::vector<file_rule> rules) {
                     {{"pattern", pattern}, {"why", why}});
     }
     active_rule r;
-    if (!rule.multiline.empty()) {
-      auto starts = record_starts::make(rule.multiline);
+    if (rule.multiline.empty() ? rule.is_system : rule.multiline != no_multiline) {
+      auto starts = record_starts::make(rule.multiline.empty() ? "auto" : rule.multiline);
       if (starts) r.starts = std::make_shared<const record_starts>(std::move(*starts));
     }
     r.is = std::move(rule);
@@ -325,13 +326,20 @@ void file_input::impl::wake_readers() {
 }
 
 bool file_input::impl::joins_lines(const followed_file& f) const {
-  return f.active && (rules_[f.rule].starts || f.from_container());
+  if (!f.active) return false;
+  const active_rule& rule = rules_[f.rule];
+  return general_rule_of(rule) || f.from_container() ||
+         (f.log_formats[0] && joins_by_format(rule.is));
 }
 
 log_order file_input::impl::order_of_log(const followed_file& f) const {
   const active_rule& rule = rules_[f.rule];
-  return {table_, env_.clock.boot(), rule.starts != nullptr, rule.is.bytes_a_second > 0,
-          doubts_.held.contains(f.state->source)};
+  return {table_,
+          env_.clock.boot(),
+          general_rule_of(rule) != nullptr,
+          rule.is.bytes_a_second > 0,
+          doubts_.held.contains(f.state->source),
+          joins_by_format(rule.is) && rule.is.format != no_format};
 }
 
 env::awaitable<void> file_input::impl::read_live() {
@@ -454,7 +462,7 @@ read_order file_input::impl::order_for(const followed_file& f, boot_time now) co
   order.state = f.state;
   order.opened = f.opened;
   if (!f.opened) order.within = rule.is.within;
-  order.starts = rule.starts;
+  add_format_order(f, order);
   const duration quiet = now - f.grown;
   order.bytes = f.text_bytes();
   order.expects_reserved = f.reserved && f.left() == 0;
@@ -590,6 +598,7 @@ env::awaitable<bool> file_input::impl::take(followed_file& f, file_reading& read
     if (*reading.columns != f.columns.value_or("")) close_streams(f);  // The labels change.
     f.columns = reading.columns;
   }
+  take_formats(f, reading);
   for (read_part& part : reading.parts) {
     position after{f.id, to_text(*part.after)};
     if (f.anew) co_return true;

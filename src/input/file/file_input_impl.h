@@ -30,7 +30,7 @@ inline constexpr std::string_view pattern_prefix = "files:";
 
 struct active_rule {
   file_rule is;
-  std::shared_ptr<const record_starts> starts;  // If null, each line is a record.
+  std::shared_ptr<const record_starts> starts;  // See general_rule_of().
   double room = 0;                              // The bytes that the rate limit allows now.
   boot_time filled{};
 };
@@ -128,6 +128,17 @@ class file_input::impl {
   void wake_readers();
   std::uint64_t stream_of(followed_file& f, std::uint8_t stream);
   void close_streams(followed_file& f);
+
+  // These functions are in file_formats.cc.
+  bool reads_by_format(const file_rule& rule) const;
+  bool joins_by_format(const file_rule& rule) const;
+  // Returns the rule for lines without a format, or null if each of them is a record.
+  std::shared_ptr<const record_starts> general_rule_of(const active_rule& rule) const;
+  void add_format_order(const followed_file& f, read_order& order) const;
+  // Begins new streams if a read has changed the file's formats.
+  void take_formats(followed_file& f, const file_reading& reading);
+  std::string format_names_of(const followed_file& f) const;
+  void add_unknown_formats(std::vector<source_status>& all) const;
 
   std::string new_id() { return std::string(file_prefix) + std::to_string(env_.random.next()); }
   std::uint64_t wall_ms_of(boot_time when) const;

@@ -14,7 +14,12 @@ bool log_order::may_overtake(const followed_file& older, const followed_file& f)
 
 bool log_order::may_go_on_in(const followed_file& older, const followed_file& f) const {
   if (f.state->was_read() || f.busy || f.lent) return false;
-  const bool joins_lines = older.active && (multiline || older.from_container());
+  // A rotated file may turn out to have a format in the same read that reaches its end.
+  const bool may_have_format = older.log_formats[0] ||
+                               older.state->log_formats[0].saved().name_hash != 0 ||
+                               (older.opening && older.news && !older.state->was_read());
+  const bool joins_lines =
+      older.active && (multiline || older.from_container() || (joins_by_format && may_have_format));
   if (!joins_lines || older.passed_over || !older.trouble.empty()) return false;
   // Wait, because a copy of the missing file may still appear.
   if (older.gone && !older.opened) return !older.looked_for;

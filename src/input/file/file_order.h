@@ -23,6 +23,7 @@ struct log_order {
   bool multiline = false;
   bool rate_limited = false;
   bool held = false;  // True if the log may have rotated files that are not classified yet.
+  bool joins_by_format = false;
 
   // Returns true if the file must wait, because an older file of its log may have unread lines or
   // may continue in this one.

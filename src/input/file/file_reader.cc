@@ -384,6 +384,11 @@ class reader {
     rules.starts = order_.starts.get();
     rules.line_bytes_max = line_bytes_max;
     rules.skip = skip_;
+    rules.formats = state_.log_formats;
+    rules.formats[0].update(order_.formats);
+    if (!dates_itself()) rules.formats[1].update(order_.formats);
+    rules.joins_by_format = order_.joins_by_format;
+    rules.dates_by_format = order_.dates_by_format;
     if (size < line_bytes_max && (full_ || order_.next)) return rules;
     const bool still = order_.bytes == out_.text_end.value_or(out_.facts.bytes);
     // A record in a file that was just renamed may continue in a file that is not known yet.
@@ -616,7 +621,11 @@ class reader {
       }
       if (moved) state_.note(window.substr(0, to.offset - from), order_.now);
     };
-    const bool anew = order_.anew && !cut.parts.empty();
+    const auto name = [](const stream_format& one) { return name_of(one.format()); };
+    const bool same_labels =
+        std::ranges::equal(cut.formats, order_.state->log_formats, {}, name, name);
+    state_.log_formats = cut.formats;
+    const bool anew = (order_.anew || !same_labels) && !cut.parts.empty();
     if (anew) state_.dates.begin_stream();
     if (anew && !dates_itself()) state_.dates.floor = state_.dates.last;
     for (cut_part& part : cut.parts) {

@@ -27,6 +27,9 @@ struct read_order {
   std::optional<allowed_places> within = {};  // If set, the file must be in these locations.
   std::shared_ptr<open_file> opened;          // If null, state->place is opened.
   std::shared_ptr<const record_starts> starts;
+  format_setting formats = {};
+  bool joins_by_format = false;  // See cut_rules.
+  bool dates_by_format = false;
   bool dated = false;                // If true, timestamps are taken from the lines.
   bool live = false;                 // True if any new text was written just now.
   bool anew = false;                 // True if the lines will go into new streams.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "input/file/file_records.h"
+#include "oklog/input/agent_formats.h"
 #include "oklog/input/file_pattern.h"
 #include "oklog/input/files.h"
 #include "oklog/input/kubernetes.h"
@@ -45,6 +46,11 @@ result<> check_rule(const file_rule& rule) {
   if (!rule.multiline.empty()) {
     auto starts = record_starts::make(rule.multiline);
     if (!starts) return with_context("multiline", starts.error());
+  }
+  if (!rule.format.empty()) {
+    if (auto named = check_format_name(rule.format); !named) {
+      return with_context("format", named.error());
+    }
   }
   if (auto names = check_pod_labels(rule.pod_labels); !names) {
     return with_context("pod_labels", names.error());

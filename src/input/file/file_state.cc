@@ -55,6 +55,18 @@ class state_reader {
   bool ok_ = true;
 };
 
+// Version 0.6.0 rejects a state with further fields, but ignores a checkpoint at offset 0 that is
+// followed by another. Such checkpoints therefore hold the log formats.
+std::vector<file_note> notes_with_formats(const file_state& s) {
+  std::vector<file_note> notes;
+  for (std::uint32_t i = 0; i < s.log_formats.size() && !s.notes.empty(); ++i) {
+    const saved_format& saved = s.log_formats[i].saved();
+    if (saved != saved_format()) notes.push_back({0, {i + 1, saved.name_hash}, saved.searched});
+  }
+  notes.insert(notes.end(), s.notes.begin(), s.notes.end());
+  return notes;
+}
+
 }  // namespace
 
 bool text_hash::fits(std::string_view text) const {
@@ -99,8 +111,9 @@ std::string to_text(const file_state& s) {
   put_number(out, s.dates.last);
   put_number(out, s.head.bytes);
   put_number(out, s.head.hash);
-  put_number(out, s.notes.size());
-  for (const file_note& n : s.notes) {
+  const std::vector<file_note> notes = notes_with_formats(s);
+  put_number(out, notes.size());
+  for (const file_note& n : notes) {
     for (const std::uint64_t part :
          {n.offset, std::uint64_t{n.before.bytes}, n.before.hash, n.ms}) {
       put_number(out, part);
@@ -143,7 +156,11 @@ result<file_state> parse_file_state(std::string_view text) {
     in.read(n.offset);
     in.read_hash(n.before);
     in.read(n.ms);
-    s.notes.push_back(n);
+    if (n.offset == 0 && n.before.bytes > 0 && n.before.bytes <= s.log_formats.size()) {
+      s.log_formats[n.before.bytes - 1] = stream_format({n.before.hash, n.ms});
+    } else {
+      s.notes.push_back(n);
+    }
   }
   std::size_t place = 0;
   std::size_t source = 0;

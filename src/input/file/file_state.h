@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "input/file/file_dates.h"
+#include "input/file/stream_format.h"
 #include "oklog/base/result.h"
 
 namespace oklog::input {
@@ -68,6 +69,7 @@ struct file_state {
   taken_start taken{};  // Kept until the next file has its own saved position.
 
   file_dates dates;
+  by_stream<stream_format> log_formats{};
   bool at_end = false;  // True if the last read reached the end of the file. Not saved.
 
   bool was_read() const { return offset > 0 || ahead > 0; }

@@ -16,6 +16,7 @@ void add_to(source_status& sum, const source_status& s) {
   sum.behind += s.behind;
   sum.held_back += s.held_back;
   if (sum.error.empty()) sum.error = s.error;
+  if (sum.format.empty()) sum.format = s.format;
 }
 
 }  // namespace
@@ -102,6 +103,7 @@ std::optional<source_status> file_input::impl::status_of(const followed_file& f)
   s.offset = f.state->offset;
   s.behind = f.passed_over ? 0 : f.behind();
   s.held_back = f.held_back;
+  s.format = format_names_of(f);
   s.error = f.trouble.empty() ? origins_.why_it_waits(f) : f.trouble;
   s.is_loss = f.passed_over || f.state->complete;
   return s;
@@ -232,6 +234,7 @@ std::vector<source_status> file_input::impl::status() const {
     out.erase(out.begin() + static_cast<std::ptrdiff_t>(i) - 1);
   }
   add_skipped(out);
+  add_unknown_formats(out);
   return out;
 }
 
