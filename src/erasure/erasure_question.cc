@@ -8,6 +8,7 @@
 #include "oklog/base/percent.h"
 #include "oklog/base/shell_word.h"
 #include "oklog/erasure/erasure_reading.h"
+#include "oklog/query/formats/definitions.h"
 #include "oklog/query/lists/inline_list.h"
 #include "oklog/query/record_writer.h"
 #include "oklog/query/search_filter.h"
@@ -18,9 +19,9 @@
 namespace oklog {
 namespace {
 
-constexpr std::array<std::string_view, 12> choosing_parameters{
-    "q",     "and",   "not",    "regex", "i",       "invert",
-    "topic", "where", "search", "case",  "extract", "list"};
+constexpr std::array<std::string_view, 13> choosing_parameters{
+    "q",     "and",    "not",  "regex",   "i",    "invert",        "topic",
+    "where", "search", "case", "extract", "list", format_parameter};
 
 bool has_negation(const search_node& node) {
   return node.negated || std::ranges::any_of(node.children, has_negation);
@@ -190,7 +191,10 @@ result<erasure_request> parse_erasure_request(const parameters& params, wall_tim
 
 result<query> erasure_query(parameters question, const ulid& from, const ulid& to) {
   question.insert(question.begin(), {{"from", format(from)}, {"to", format(to)}, {"audit", "no"}});
-  return parse_with_inline_list(without_reading_mark(std::move(question)), wall_time());
+  question = without_reading_mark(std::move(question));
+  TRY_LET(query q, parse_with_inline_list(question, wall_time()));
+  TRY(bind_definitions(q, definitions_in(question)));
+  return q;
 }
 
 bool excludes(const query& q) {
@@ -244,11 +248,27 @@ parameters question_as_text(const erasure_request& request) {
   return with_range_of(q, std::move(all));
 }
 
+parameters question_without_formats(const erasure_request& request) {
+  if (request.definitions.empty() || excludes(request.asked)) return {};
+  parameters question = request.question;
+  std::erase_if(question, [](const auto& p) { return p.first == format_parameter; });
+  question.emplace_back(format_parameter, no_format);
+  return with_range_of(request.asked, std::move(question));
+}
+
+parameters question_to_save(const erasure_request& request) {
+  parameters question = request.question;
+  for (const std::string& one : request.definitions)
+    question.emplace_back(definition_parameter, one);
+  return with_reading_mark(std::move(question));
+}
+
 parameters question_in_any_spelling(const erasure_request& request) {
   if (request.asked.invert) return {};
   // Parse the flags again without the search, which may have set patterns and flags in `asked`.
   parameters flags = request.question;
-  std::erase_if(flags, [](const auto& p) { return p.first == "search"; });
+  std::erase_if(flags,
+                [](const auto& p) { return p.first == "search" || p.first == format_parameter; });
   const auto own = erasure_query(flags, ulid_min, ulid_max);
   const bool literal = own && !own->regex;
   const bool ignore_case = request.asked.ignore_case;
@@ -271,7 +291,8 @@ parameters question_in_any_spelling(const erasure_request& request) {
 std::string question_flags(const parameters& question) {
   std::string text;
   for (const auto& [name, value] : without_reading_mark(question)) {
-    text.append(text.empty() ? "-" : " -").append(name);
+    if (name == definition_parameter) continue;
+    text.append(text.empty() ? "-" : " -").append(name == format_parameter ? "format" : name);
     const bool is_switch = name == "regex" || name == "i" || name == "invert";
     if (!is_switch) {
       text.append(" ").append(

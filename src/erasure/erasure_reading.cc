@@ -5,6 +5,7 @@
 #include "oklog/base/find_bytes.h"
 #include "oklog/base/utf8.h"
 #include "oklog/erasure/erasure_question.h"
+#include "oklog/query/formats/definitions.h"
 #include "oklog/query/other_reading.h"
 #include "oklog/query/shape.h"
 #include "oklog/query/spellings.h"
@@ -21,10 +22,12 @@ parameters::value_type own_reading_mark(const parameters& question) {
   for (const auto& p : question) {
     if (p.first == "where" || p.first == "search" || p.first == "extract") conditions.push_back(p);
   }
-  const auto q = parse_query(conditions, wall_time());
+  const auto q = erasure_query(conditions, ulid_min, ulid_max);
   const std::uint32_t rules = q ? oldest_rules_for(*q) : field_rules;
+  // The suffix stops the erasure on a node that would ignore the definitions (rule E21).
+  const char* const suffix = definitions_in(question).empty() ? "" : ".formats";
   return {std::string(reading_parameter),
-          "reading-" + std::to_string(rules) + "." + std::to_string(shape_rules)};
+          "reading-" + std::to_string(rules) + "." + std::to_string(shape_rules) + suffix};
 }
 
 bool is_reading_mark(const parameters::value_type& p) {
@@ -62,6 +65,7 @@ bool has_one_reading(const parameters& question) {
   std::vector<std::string> patterns;
   for (const auto& [name, value] : question) {
     if (name == "list") return false;  // Versions differ in how list entries match.
+    if (name == definition_parameter) return false;
     if (name == "extract") patterns.push_back(value);
   }
   const auto extracted = extraction::make(patterns, false);

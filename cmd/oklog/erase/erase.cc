@@ -24,8 +24,9 @@ namespace oklog::cmd {
 namespace {
 
 constexpr std::array newer_erase_flags{"once", "list"};
-constexpr std::array selecting_erase_flags{
-    "q", "and", "not", "search", "where", "topic", "extract", "list", "list-column", "from", "to"};
+constexpr std::array selecting_erase_flags{"q",     "and",         "not",     "search",
+                                           "where", "topic",       "extract", "format",
+                                           "list",  "list-column", "from",    "to"};
 
 struct erase_options {
   query_options search;  // The node address, time range and line filters.

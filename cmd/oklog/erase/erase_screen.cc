@@ -165,6 +165,8 @@ std::string about_lines_with(const char* what, const std::optional<api::other_li
 std::string about_other_lines(const api::erase_preview& preview, bool dry_run) {
   const std::string kept = std::string(preview.once ? " -once" : "") + (dry_run ? " -dry-run" : "");
   return about_lines_with("the condition as plain text", preview.others, kept) +
+         about_lines_with("a matching value that a log format's field hides (see text.NAME)",
+                          preview.hidden, kept) +
          about_lines_with("the text in an escaped or percent-encoded form", preview.spelled, kept);
 }
 

@@ -14,6 +14,8 @@ struct erasure_request {
   parameters question;  // The parameters that select lines, without the time range.
   query asked;          // The parsed query, including the time range and the audit topic.
   bool once = false;    // If true, late lines are not erased and the query is not kept (rule E13).
+  // The log formats that the node has chosen for the preview, and has bound to `asked` (rule E21).
+  std::vector<std::string> definitions;
 };
 
 // Returns true if this query parameter selects lines by something other than their time.
@@ -24,7 +26,11 @@ bool chooses_lines(std::string_view parameter);
 // `errc::invalid` on any other parameter, an empty pattern, or a request with no condition.
 result<erasure_request> parse_erasure_request(const parameters& params, wall_time now);
 
-// Builds the query for [from, to], excluding the audit topic. Fails with `errc::invalid`.
+// Returns the query with its definitions of log formats and the version of its parsing rules.
+parameters question_to_save(const erasure_request& request);
+
+// Builds the query for [from, to], excluding the audit topic. It uses only the log formats whose
+// definitions are in `question`. Fails with `errc::invalid`.
 result<query> erasure_query(parameters question, const ulid& from, const ulid& to);
 
 // Returns true if the query has a negation, which selects lines by something that they lack. It is
@@ -43,6 +49,10 @@ std::shared_ptr<const query> once_question(const erasure& e);
 // Returns the same query and range, with each NAME=VALUE condition turned into a text search. The
 // result is empty if there is no such condition, or if the query has a negation.
 parameters question_as_text(const erasure_request& request);
+
+// Returns the same query and range without log formats, which finds the values that their fields
+// hide. The result is empty if the query uses no format, or if it has a negation.
+parameters question_without_formats(const erasure_request& request);
 
 // Returns the same query and range, widened to also match escaped or percent-encoded text. The
 // result is empty if the search terms have no other spelling.

@@ -10,6 +10,7 @@
 #include "oklog/base/utf8.h"
 #include "oklog/document/document.h"
 #include "oklog/erasure/erasure_question.h"
+#include "oklog/query/formats/definitions.h"
 #include "oklog/query/line_groups.h"
 #include "oklog/query/lists/inline_list.h"
 #include "oklog/query/terminal.h"
@@ -32,6 +33,7 @@ constexpr json_struct stored_period_json([](auto& f, auto& p) {
   f.optional("above", p.what.above);
   f.optional("more", p.what.more);
   f.optional("reading", p.what.reading);
+  f.optional("formats", p.what.formats);
 });
 constexpr json_struct stored_rule_json([](auto& f, auto& r) {
   f("periods", r.periods, stored_period_json);
@@ -101,7 +103,7 @@ result<> check_drop_terms(const terms& what) {
     return fail(errc::invalid, "keep and above cannot be combined. Add a separate rule for each");
   }
   TRY(check_further_parameters(further_parameters(what)));
-  TRY_LET(const query q, query_of(what));
+  TRY_LET(const query q, unbound_query_of(what));
   if (q.extracted.find(what.by) != nullptr)
     return fail(errc::invalid, "by: extracted fields are not supported");
   return {};
@@ -169,12 +171,22 @@ parameters further_parameters(const terms& what) {
   return params;
 }
 
-result<query> query_of(const terms& what, wall_time now) {
+result<query> unbound_query_of(const terms& what, wall_time now) {
   parameters params = further_parameters(what);
   params.emplace_back("audit", "no");
   for (const std::string& topic : what.topics) params.emplace_back("topic", topic);
   if (!what.search.empty()) params.emplace_back("search", what.search);
   return parse_with_inline_list(params, now);
+}
+
+result<query> query_of(const terms& what, wall_time now) {
+  TRY_LET(query q, unbound_query_of(what, now));
+  TRY(bind_definitions(q, what.formats));
+  return q;
+}
+
+field_name grouping_field_of(const terms& what) {
+  return field_name(what.by, query_of(what)->extracted);
 }
 
 rule with_terms(rule before, terms what, std::string author, std::uint64_t now_ms) {
@@ -218,6 +230,7 @@ result<rule> parse_rule(std::string_view text) {
   }
   for (const period& p : r.periods) {
     TRY(check_drop_terms(p.what));
+    TRY(query_of(p.what));
   }
   return r;
 }

@@ -40,6 +40,8 @@ struct terms {
   // line is dropped only if it also matches under the earlier rules
   // (query/reading/earlier_rules.h).
   std::uint32_t reading = 0;
+  // The definitions of the log formats that the preview used. No other format applies (rule K59).
+  std::vector<std::string> formats = {};
   friend bool operator==(const terms&, const terms&) = default;
 
   bool covers(std::string_view topic) const;
@@ -89,6 +91,10 @@ result<terms> read_terms(std::vector<std::string> topics, std::string search, st
 std::string keep_text(std::uint32_t keep_ppm);  // "0.5%"
 // Returns the query for the lines that the rule matches, before `keep` and `above` are applied.
 result<query> query_of(const terms& what, wall_time now = {});
+// Works like query_of() for a rule whose `formats` have not been chosen yet.
+result<query> unbound_query_of(const terms& what, wall_time now = {});
+// Returns the field that `by` names. REQUIRES: query_of() succeeds.
+field_name grouping_field_of(const terms& what);
 parameters further_parameters(const terms& what);
 
 // Returns the rule with `what` as its current settings, or unchanged if it already has them.

@@ -34,7 +34,7 @@ void dropper::follow(const rules& all) {
       if (t->serial == 0) t->serial = ++serials_;
       t->name = name;
       t->when = p;
-      if (!p.what.by.empty()) t->by.emplace(p.what.by);
+      if (!p.what.by.empty()) t->by.emplace(grouping_field_of(p.what));
       takers_.push_back(std::move(t));
       end_ms_ = std::max(end_ms_, p.to_ms);
     }

@@ -33,13 +33,14 @@ double mean_line_size(const taken& sample) {
 }  // namespace
 
 estimate::estimate(terms what) : what_(std::move(what)) {
-  if (!what_.by.empty()) by_.emplace(what_.by);
+  if (!what_.by.empty()) by_.emplace(grouping_field_of(what_));
 }
 
 result<count_question> estimate::question() const {
   // Do not group by a name with commas, which a query would split but a rule treats as one field.
   if (!by_ || combined_fields(what_.by).size() > 1) return count_question();
-  return count_question::make({what_.by}, extraction());
+  TRY_LET(const query selects, query_of(what_));
+  return count_question::make({what_.by}, selects.extracted);
 }
 
 void estimate::measure(const record_view& r) {

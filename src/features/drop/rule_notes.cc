@@ -68,7 +68,7 @@ std::optional<terms> shown_to(const query& q, terms what) {
   std::erase(common, nobodys_topic);
   std::erase_if(common, [&](const std::string& t) { return !what.covers(t) || !q.wants_topic(t); });
   if (may_name_topics(what.search) || std::ranges::any_of(what.more, may_name_topics)) {
-    const auto own = query_of(what);
+    const auto own = unbound_query_of(what);
     std::erase_if(common, [&](const std::string& t) { return own && !own->wants_topic(t); });
     if (q.without_totals) {
       what.search = "...";

@@ -41,6 +41,7 @@ constexpr json_struct erase_preview_json([](auto& f, auto& p) {
   f.optional("parts", p.parts);
   f.optional("others", p.others, other_lines_json);
   f.optional("spelled", p.spelled, other_lines_json);
+  f.optional("hidden", p.hidden, other_lines_json);
   f.optional("once", p.once);
   f.optional("closed", p.closed);
 });

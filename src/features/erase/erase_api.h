@@ -59,6 +59,7 @@ struct erase_preview {
       0;  // How many of `found.lines` are non-matching parts of a matching long line.
   std::optional<other_lines> others;
   std::optional<other_lines> spelled;  // More lines that contain the text escaped or %-encoded.
+  std::optional<other_lines> hidden;   // Lines in which a log format hides a matching value.
   bool once = false;
   std::vector<std::string> closed;  // Topics whose whole time range would be erased (rule E18).
 };

@@ -63,6 +63,13 @@ class local_data final : public own_parts {
   // Later results include the messages from `notes` in coverage::given_up.
   using note_source = std::function<coverage_gaps(const query&)>;
   void use_notes(note_source notes) { notes_ = std::move(notes); }
+  // Sets the cluster's log formats. `version` increases with every change, on all nodes alike.
+  void use_formats(format_set formats, std::uint64_t version) {
+    formats_ = std::move(formats);
+    formats_version_ = version;
+  }
+  const format_set& formats() const { return formats_; }
+  std::uint64_t formats_version() const { return formats_version_; }
   data_searcher& searcher() { return *searcher_; }
   // REQUIRES: the node has a store.
   storer& store() { return *st_; }
@@ -86,6 +93,8 @@ class local_data final : public own_parts {
   known_erasures erasures_;
   std::optional<pinned_data> only_;
   note_source notes_;
+  format_set formats_;
+  std::uint64_t formats_version_ = 0;
   day_cache remote_days_;
 };
 

@@ -9,6 +9,7 @@
 #include "node/cluster/new_formats.h"
 #include "node/documents/document_keeper.h"
 #include "node/notices.h"
+#include "node/query/saved_formats.h"
 #include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/base/text.h"
@@ -48,6 +49,23 @@ result<> check_nodes_follow(const drop::terms& what, const new_formats& formats)
       errc::invalid,
       "node " + formats.name_of(older.front()) +
           " runs an older version that does not support -above with -by. Upgrade all nodes first");
+}
+
+// Adds the definitions of the log formats that the rule is to be previewed and saved with.
+env::awaitable<result<>> add_definitions(const node_core& core, drop::terms& what) {
+  CO_TRY_LET(const query q, drop::unbound_query_of(what, core.common_time.clock.now()));
+  CO_TRY_LET(what.formats, co_await definitions_to_save(core.queries, core.formats, q, what.by));
+  // An older node would reject this parameter, and it uses no formats anyway.
+  if (!core.formats.outdated(cluster::log_formats_format).empty()) {
+    std::erase(what.more, std::string(format_parameter).append("=").append(no_format));
+  }
+  const drop::rule saved = drop::with_terms({}, what, "", 0);
+  if (what.formats.empty() || drop::rule_text(saved).size() <= document::text_bytes_max) {
+    co_return result<>{};
+  }
+  co_return fail(errc::invalid,
+                 "this rule is too large to be saved with all the log formats that have its "
+                 "fields. Choose one format with -format NAME, or add -format none");
 }
 
 env::awaitable<result<drop::taken_by_rule>> ask_drop_counts(env::environment env,
@@ -157,8 +175,9 @@ env::awaitable<result<>> drop_handlers::plan(const http::request& r, http::respo
   if ((saves || !name.empty()) && !document::valid_name(name)) {
     co_return fail(errc::invalid, "name: expected up to 64 letters, digits, _, . and -");
   }
-  CO_TRY_LET(const drop::terms what, drop_terms_in(r));
+  CO_TRY_LET(drop::terms what, drop_terms_in(r));
   CO_TRY(check_nodes_follow(what, core.formats));
+  CO_TRY(co_await add_definitions(core, what));
   CO_TRY_LET(drop::plan planned, co_await preview_drop(core, what, out));
   CO_TRY(add_notes(name, planned));
   if (saves && (planned.objections.empty() || r.param("anyway") == "1")) {

@@ -6,10 +6,12 @@
 #include "node/cluster/new_formats.h"
 #include "node/documents/document_keeper.h"
 #include "node/query/query_services.h"
+#include "node/query/saved_formats.h"
 #include "node/store/storer.h"
 #include "oklog/base/error_cause.h"
 #include "oklog/env/task_group.h"
 #include "oklog/erasure/erasure_reading.h"
+#include "oklog/query/formats/definitions.h"
 #include "oklog/query/lists/inline_list.h"
 #include "oklog/query/record_writer.h"
 
@@ -27,16 +29,24 @@ constexpr duration confirmation_spread_patience = std::chrono::seconds(2);
 // Limits the total size of the queries' -list files, because every node keeps them in memory.
 constexpr std::size_t question_lists_bytes_max = 32 * inline_list_bytes_max;
 
-// A field condition misses the same text in a URL or a message, so this counts those lines too.
+// Parses a variation of the request, with the same log formats.
+result<erasure_request> parse_variation(const erasure_request& what, const parameters& question,
+                                        wall_time now) {
+  TRY_LET(erasure_request variation, parse_erasure_request(question, now));
+  TRY(bind_definitions(variation.asked, what.definitions));
+  return variation;
+}
+
+// Counts the lines that a variation of the query matches, but that the erasure would keep.
 env::awaitable<result<std::optional<api::other_lines>>> count_other_lines(
-    erasure_search& search, const erasure_request& what, erased_ptr list, wall_time now) {
-  const parameters as_text = question_as_text(what);
+    erasure_search& search, const erasure_request& what, parameters variation, erased_ptr list,
+    wall_time now) {
   std::optional<api::other_lines> others;
-  if (as_text.empty()) co_return others;
-  const auto wider = parse_erasure_request(as_text, now);
+  if (variation.empty()) co_return others;
+  const auto wider = parse_variation(what, variation, now);
   if (!wider) co_return others;  // The wider query has too many search terms.
   CO_TRY_LET(const std::uint64_t lines, co_await search.count_unlisted(wider->asked, list));
-  if (lines > 0) others = api::other_lines{lines, question_flags(as_text)};
+  if (lines > 0) others = api::other_lines{lines, question_flags(variation)};
   co_return others;
 }
 
@@ -44,11 +54,11 @@ env::awaitable<result<std::optional<api::other_lines>>> count_other_lines(
 env::awaitable<result<>> count_other_spellings(erasure_search& search, const erasure_request& what,
                                                erased_ptr list, wall_time now,
                                                api::erase_preview& preview) {
-  const auto as_text = parse_erasure_request(question_as_text(what), now);
+  const auto as_text = parse_variation(what, question_as_text(what), now);
   const erasure_request* const plain = as_text ? &*as_text : &what;
   const parameters spelled = question_in_any_spelling(*plain);
   if (spelled.empty()) co_return result<>{};
-  const auto wider = parse_erasure_request(spelled, now);
+  const auto wider = parse_variation(what, spelled, now);
   if (!wider) {
     preview.beyond_reach.emplace_back(
         "lines that contain the text in another spelling (these were not counted, because the text "
@@ -76,6 +86,7 @@ cluster::formats format_needed_by(const erasure& e) {
 }
 
 cluster::formats reading_needed_by(const parameters& question) {
+  if (!definitions_in(question).empty()) return cluster::log_formats_format;
   if (inline_list_bytes(question) > 0) return cluster::more_lists_format;
   return has_reading_mark(question) ? cluster::reading_format : 0;
 }
@@ -93,7 +104,7 @@ result<> check_room_for_entries(const parameters& question, const erasure_keeper
 std::string erasing_refused_for(cluster::formats lacking) {
   if (cluster::keeps_up(lacking, cluster::erasure_format)) return "nothing can be erased while ";
   if (cluster::keeps_up(lacking, cluster::more_lists_format)) return "-list cannot be used while ";
-  if (cluster::keeps_up(lacking, cluster::reading_format)) {
+  if ((lacking & (cluster::reading_format | cluster::log_formats_format)) != 0) {
     return "different versions of oklog interpret this query differently, so it cannot be used "
            "(unlike a query with only -q and -topic) while ";
   }
@@ -136,7 +147,10 @@ result<> erasure_maker::check_clock(const ulid& until) const {
 env::awaitable<result<>> erasure_maker::find(erasure_request what, bool dry_run,
                                              http::responder& out) {
   CO_TRY(check_members(cluster::erasure_format));
-  CO_TRY(check_members(reading_needed_by(with_reading_mark(what.question))));
+  CO_TRY_LET(what.definitions,
+             co_await definitions_to_save(of_.queries, of_.formats, what.asked, std::string()));
+  CO_TRY(bind_definitions(what.asked, what.definitions));
+  CO_TRY(check_members(reading_needed_by(question_to_save(what))));
   CO_TRY(check_room_for_entries(what.question, of_.keeper));
   if (takes_late_lines(what)) {
     CO_TRY(check_clock(std::min(what.asked.to, last_id_now())));
@@ -218,14 +232,14 @@ env::awaitable<result<api::erase_preview>> erasure_maker::make_preview(erasure_r
   e.facts.id = {ulid::lowest(now.ms()).hi | (env_.random.next() & 0xffff), env_.random.next()};
   e.facts.from = what.asked.from;
   e.facts.to = std::max(e.facts.from, std::min(what.asked.to, now));
-  e.question = with_reading_mark(what.question);
+  e.question = question_to_save(what);
   shown.asked_to = what.asked.to;
   shown.once = what.once;
   // With -once, delete a query with a negation now, because it never runs again, even on the trash.
   e.question_deleted = what.once && excludes(what.asked);
   if (e.question_deleted) e.question.clear();
 
-  erasure_tally tally(of_.documents.shelf());
+  erasure_tally tally(of_.documents.shelf(), of_.queries.local.formats());
   erasure_search search(env_, of_.queries.matches, memory, tally, &out);
   CO_TRY_LET(e.list, co_await choose_lines(search, tally, what, e.facts));
   if (e.closes_topics()) e.question.clear();
@@ -246,7 +260,12 @@ env::awaitable<result<api::erase_preview>> erasure_maker::make_preview(erasure_r
   preview.parts = tally.parts();
   preview.once = what.once;
   preview.closed = e.closed_topics();
-  CO_TRY_LET(preview.others, co_await count_other_lines(search, what, e.list, env_.clock.now()));
+  // A field condition misses the same text in a URL or a message, so those lines are counted too.
+  CO_TRY_LET(preview.others, co_await count_other_lines(search, what, question_as_text(what),
+                                                        e.list, env_.clock.now()));
+  CO_TRY_LET(preview.hidden,
+             co_await count_other_lines(search, what, question_without_formats(what), e.list,
+                                        env_.clock.now()));
   CO_TRY(co_await count_other_spellings(search, what, e.list, env_.clock.now(), preview));
   if (found.searched_everything && !search.reached_all()) {
     preview.beyond_reach.emplace_back(

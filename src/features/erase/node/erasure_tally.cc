@@ -25,7 +25,7 @@ bool may_have_matched(const query& q, const record_view& r) {
 
 }  // namespace
 
-erasure_tally::erasure_tally(const document::shelf& documents) {
+erasure_tally::erasure_tally(const document::shelf& documents, const format_set& formats) {
   for (const auto& [name, is] : documents.all("transfer")) {
     const auto rule = standing::parse_transfer(is->text);
     if (!rule) continue;
@@ -36,6 +36,9 @@ erasure_tally::erasure_tally(const document::shelf& documents) {
     const auto rule = standing::parse_alert(is->text);
     const bool passes_on = rule && !(rule->notify.empty() && rule->by.empty());
     if (passes_on) add_output("alert " + name, rule->question, 0);
+  }
+  for (output& one : outputs_) {
+    if (one.asks && !bind_formats(*one.asks, formats)) one.asks.reset();
   }
 }
 
