@@ -40,7 +40,7 @@ RULES = [
 KEPT = re.compile("|".join([
     r"^ *question[: ]",  # The JSON key `question`, where it labels a value or an error.
     r"The valid keys are question,",
-    r"^keep drop receiver alert transfer input search board$",  # The kinds of documents.
+    r"^format keep drop receiver alert transfer input search board$",  # The kinds of documents.
     r"^cannot be judged$",  # A state in `oklog alert list`.
     r"^ is in force$",  # An audit entry.
     r"^context: more than fits one answer$",  # Nodes compare this reason.

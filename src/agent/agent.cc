@@ -736,7 +736,7 @@ fleet::source_report source_as_told(const input::source_status& s) {
 
 env::awaitable<void> agent::begin_fleet() {
   if (config_.fleet.nodes.empty()) co_return;
-  fleet_link::surroundings around{config_.spool, *home_, {}, {}, {}, {}};
+  fleet_link::surroundings around{config_.spool, *home_, *config_.formats, {}, {}, {}, {}};
   around.heard = [this](bool home_changed) {
     home_changed_ = home_changed_ || home_changed;
     news_.notify();

@@ -44,8 +44,9 @@ std::string salvaged_agent_id(std::string_view text) {
 
 }  // namespace
 
-fleet_inputs::fleet_inputs(env::environment env, const fleet_options& how, std::string directory)
-    : env_(env), how_(how), directory_(std::move(directory)), over_(env.loop) {}
+fleet_inputs::fleet_inputs(env::environment env, const fleet_options& how, std::string directory,
+                           input::agent_formats& formats)
+    : env_(env), how_(how), directory_(std::move(directory)), formats_(formats), over_(env.loop) {}
 
 env::awaitable<void> fleet_inputs::begin() {
   if (!directory_.empty()) co_await read_memory();
@@ -53,6 +54,7 @@ env::awaitable<void> fleet_inputs::begin() {
   if (memory.id.empty()) memory.id = new_agent_id(how_.host, env_.random);
   memory.tried.begin();
   memory.tried.follow(memory.known);
+  use_formats();
   co_await settle();
 }
 
@@ -87,6 +89,26 @@ env::awaitable<void> fleet_inputs::end() {
 void fleet_inputs::follow(const fleet::orders& said) {
   memory.known = fleet::merged(memory.known, said);
   memory.tried.follow(memory.known);
+  use_formats();
+}
+
+// A definition that this version cannot read is left out, so that the other formats still apply.
+void fleet_inputs::use_formats() {
+  if (std::exchange(definitions_, memory.known.formats) == memory.known.formats) return;
+  formats_error_.clear();
+  std::vector<format_ptr> readable;
+  for (const std::string& definition : definitions_) {
+    if (result<format_ptr> parsed = parse_format_definition(definition)) {
+      readable.push_back(std::move(*parsed));
+      continue;
+    }
+    formats_error_ = "this version of oklog cannot read the cluster's log format " +
+                     text_in(parse_json(definition), "name") + ". Upgrade this agent";
+  }
+  if (const result<> used = formats_.set_cluster_formats(std::move(readable)); !used) {
+    formats_error_ = "the cluster's log formats cannot be used: " + used.error().what;
+  }
+  if (!formats_error_.empty()) env_.log.warn(formats_error_);
 }
 
 // Returns false if the fleet state could not be saved.

@@ -40,8 +40,10 @@ struct fleet_memory {
 
 class fleet_inputs {
  public:
-  // `directory` is where the state is saved, and may be empty. `how` must outlive this object.
-  fleet_inputs(env::environment env, const fleet_options& how, std::string directory);
+  // `directory` is where the state is saved, and may be empty. `formats` receives the cluster's
+  // log formats. `how` and `formats` must outlive this object.
+  fleet_inputs(env::environment env, const fleet_options& how, std::string directory,
+               input::agent_formats& formats);
 
   // Loads the saved state and applies it.
   env::awaitable<void> begin();
@@ -60,11 +62,12 @@ class fleet_inputs {
   env::awaitable<void> pass(duration d, std::vector<input::source_status> seen);
 
   // Returns why the fleet's configuration cannot be applied, or an empty string.
-  const std::string& error() const { return error_; }
+  const std::string& error() const { return error_.empty() ? formats_error_ : error_; }
 
  private:
   env::awaitable<void> read_memory();
   env::awaitable<bool> write_memory();
+  void use_formats();
   bool refuse_forbidden();
   env::awaitable<bool> give();
   void blame(const oklog::error& why);
@@ -72,6 +75,9 @@ class fleet_inputs {
   env::environment env_;
   const fleet_options& how_;
   std::string directory_;
+  input::agent_formats& formats_;
+  std::vector<std::string> definitions_;  // The last definitions that use_formats() has seen.
+  std::string formats_error_;
   std::string on_disk_;
   std::vector<input::given_input> given_;
   std::vector<input::given_input> impossible_;  // The last set of inputs that failed.

@@ -33,7 +33,7 @@ fleet_link::fleet_link(env::environment env, const fleet_options& how, surroundi
       around_(std::move(around)),
       client_(env),
       nodes_(how.nodes, env.random),
-      inputs_(env, how, around_.directory),
+      inputs_(env, how, around_.directory, around_.formats),
       host_(how.host),
       began_(env.clock.boot()),
       began_wall_(env.clock.now()) {}

@@ -23,6 +23,7 @@ class fleet_link {
   struct surroundings {
     std::string directory;  // The agent's state directory. May be empty.
     home_cluster& home;
+    input::agent_formats& formats;
     std::function<void(bool home_changed)> heard;  // Called after each response or failure.
     // Returns the agent's status, with its inputs grouped by name.
     std::function<fleet::agent_report()> describe;

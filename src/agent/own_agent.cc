@@ -90,6 +90,14 @@ void own_agent::reload() {
   if (agent_) agent_->reload();
 }
 
+void own_agent::use_formats(const format_set& formats) {
+  if (!config_.fleet.nodes.empty()) return;
+  const auto custom = formats.custom();
+  const result<> used = config_.formats->set_cluster_formats({custom.begin(), custom.end()});
+  formats_error_ =
+      used ? "" : "this node's inputs cannot use the cluster's log formats: " + used.error().what;
+}
+
 std::vector<std::string> own_agent::attention() const {
   if (!agent_) return {};
   std::vector<std::string> all = agent_->failing_sources();
@@ -97,6 +105,7 @@ std::vector<std::string> own_agent::attention() const {
     all.push_back("in this node's own agent, " + wait);
   }
   if (!config_.formats->file_error().empty()) all.push_back(config_.formats->file_error());
+  if (!formats_error_.empty()) all.push_back(formats_error_);
   if (ended_) {
     all.push_back(
         "this node has stopped reading its machine's logs. Find the cause in the node's log, fix "

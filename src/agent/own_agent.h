@@ -39,6 +39,8 @@ class own_agent {
   // Delivers the remaining lines or leaves them in the spool. REQUIRES: the node accepts lines.
   env::awaitable<void> end();
   void reload();
+  // Passes on the cluster's log formats, unless the agent receives them through the fleet.
+  void use_formats(const format_set& formats);
 
   // These return the same data as a standalone agent's /-/status and /metrics.
   std::string status_json() const { return agent_ ? agent_->status_json() : ""; }
@@ -60,6 +62,7 @@ class own_agent {
   forward_metrics metrics_;
   std::unique_ptr<agent> agent_;  // Null until begin() is called.
   env::task_group running_;
+  std::string formats_error_;
   bool stopping_ = false;
   bool ended_ = false;  // True if the agent exited without being stopped.
 };

@@ -54,6 +54,7 @@ env::awaitable<result<query>> read_listed_query(const http::request& r, question
   const parameters params = with_own_parameters(r, std::move(before));
   CO_TRY_LET(list_ptr list, co_await list_named_in(params, with.lists));
   CO_TRY_LET(query q, parse_query(params, with.clock.now(), std::move(list)));
+  CO_TRY(bind_formats(q, with.formats));
   restrict_query(*r.who, q);
   co_return std::move(q);
 }

@@ -12,10 +12,11 @@ namespace oklog::api {
 
 class list_service;
 
-// Holds the objects that are needed to parse a query. Both must outlive the routes.
+// Holds the objects that are needed to parse a query. They must outlive the routes.
 struct question_setting {
   const env::clock& clock;
   list_service* lists;  // If null, the list= parameter is rejected.
+  const format_set& formats;
 };
 
 // Returns the list named by list=, or null if there is none. May fail like list_service::find().
@@ -29,7 +30,7 @@ parameters with_own_parameters(const http::request& r, parameters before);
 void restrict_query(const access::principal& who, query& q);
 // Parses and restricts a request's query. `before` is prepended to the request's parameters.
 result<query> read_query(const http::request& r, const env::clock& clock, parameters before = {});
-// Like read_query(), but also supports the list= parameter.
+// Like read_query(), but also supports the list= parameter and custom log formats.
 env::awaitable<result<query>> read_listed_query(const http::request& r, question_setting with,
                                                 parameters before);
 env::awaitable<result<query>> read_listed_query(const http::request& r, question_setting with);

@@ -9,6 +9,7 @@
 #include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
 #include "oklog/query/calculation.h"
+#include "oklog/query/formats/definitions.h"
 #include "oklog/query/lists/inline_list.h"
 #include "oklog/query/series_question.h"
 #include "oklog/query/sought_shapes.h"
@@ -212,6 +213,7 @@ result<part_request> read_form(const std::vector<http::parameter>& form, const p
   if (read.asks.size() > near_asks_max)
     return fail(errc::invalid, "there are too many 'near' parameters");
   TRY_LET(read.what.q, parse_query(params, with.clock.now(), std::move(list)));
+  TRY(bind_peer_formats(read.what.q, params));
   if (!by.empty() || !measured.empty()) {
     TRY_LET(grouping names, grouping::make(by, read.what.q.extracted, measured));
     read.what.by = std::make_shared<const grouping>(std::move(names));
@@ -283,14 +285,17 @@ env::awaitable<result<>> handle_live(part_service& service, part_setting with, c
   co_return result<>{};
 }
 
-std::vector<http::parameter> form_of(const query& q) {
+// The query carries its log formats, so that all nodes use the same definitions (rule K59).
+std::vector<http::parameter> form_of(const query& q, bool aggregates = false) {
   std::vector<http::parameter> form;
   for (auto& [name, value] : to_peer_parameters(q)) form.push_back({name, value});
+  if (!aggregates && !q.where.asks_records() && q.format_name.empty()) return form;
+  for (auto& [name, value] : formats_for_peer(q)) form.push_back({name, value});
   return form;
 }
 
 std::vector<http::parameter> form_of(const part_ask& what) {
-  auto form = form_of(what.q);
+  auto form = form_of(what.q, what.by || what.table);
   if (what.hashes) form.push_back({"hashes", "1"});
   if (what.hashes && what.by && what.by->is_by_shapes()) {
     add_shapes(what.q, form);
@@ -377,7 +382,8 @@ void add_part_routes(http::router& routes, half h, part_service& service, const 
   add("_context", handle_near);
   add("_labels", handle_costs);
   if (h != half::ingest) return;
-  add_route(routes, method::post, "/ingest/_stream", handle_live, std::ref(service), with);
+  add_route(routes, method::post, "/ingest/_stream", handle_live, std::ref(service), with)
+      .body_bytes_max = request_bytes_max;
 }
 
 env::awaitable<result<part_answer>> ask_part(http::client by, std::string address, half h,

@@ -157,7 +157,7 @@ std::vector<http::parameter> records_form(const query& q) {
 
 void add_records_routes(http::router& routes, records_service& service, const env::clock& clock,
                         list_service* lists) {
-  const question_setting with{clock, lists};
+  const question_setting with{clock, lists, service.formats()};
   const auto add = [&](const char* path, auto handle) {
     add_route(routes, method::get, path, handle, std::ref(service), with).body_bytes_max =
         records_form_max;

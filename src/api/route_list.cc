@@ -198,7 +198,7 @@ constexpr route_entry for_loki_browsing[] = {
 constexpr route_entry for_documents[] = {
     {get, "/documents/*", read, every_node, "history",
      "`/documents/KIND` lists the documents of one kind, and `/documents/KIND/NAME` returns one "
-     "document. The kinds are `transfer`, `receiver`, `input`, `agent` and `keep`."},
+     "document. The kinds are `transfer`, `receiver`, `input`, `agent`, `format` and `keep`."},
     {put | del, "/documents/*", admin, every_node, "anyway",
      "Writes or deletes `/documents/KIND/NAME`. The request requires an `If-Match` or "
      "`If-None-Match` header."},

@@ -233,6 +233,7 @@ env::awaitable<result<>> handle_sightings(query_service& service, question_setti
 env::awaitable<result<>> handle_labels(query_service& service, question_setting with, breadth,
                                        const request& r, responder& out) {
   CO_TRY_LET(auto q, read_query(r, with.clock));
+  CO_TRY(bind_formats(q, with.formats));
   std::string name;
   for (const http::parameter& p : r.query) {
     if (p.name == "label" && name.empty()) name = p.value;
@@ -252,7 +253,7 @@ env::awaitable<result<>> answer_store_route(std::string_view word, query_service
                                             const env::clock& clock, const request& r,
                                             responder& out, list_service* lists) {
   constexpr breadth all = breadth::cluster;
-  const question_setting with{clock, lists};
+  const question_setting with{clock, lists, service.formats()};
   if (word == "query") co_return co_await handle_query(service, with, all, r, out);
   if (word == "histogram") co_return co_await handle_histogram(service, with, all, r, out);
   if (word == "fields") co_return co_await handle_fields(service, with, all, r, out);
@@ -264,7 +265,7 @@ env::awaitable<result<>> answer_store_route(std::string_view word, query_service
 
 void add_store_routes(http::router& routes, query_service& service, const env::clock& clock,
                       list_service* lists) {
-  const question_setting with{clock, lists};
+  const question_setting with{clock, lists, service.formats()};
   const auto add = [&](const char* path, auto handle, breadth b) {
     add_route(routes, method::get, path, handle, std::ref(service), with, b);
   };

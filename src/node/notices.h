@@ -522,6 +522,10 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"drop_rule_unreadable",
      "this version of oklog cannot read the drop rule {name}, so it keeps the lines that the rule "
      "would drop. Upgrade this node"},
+    {"format_unusable",
+     "this node cannot use the log format {name} ({reason}). Replace the format with `oklog "
+     "formats "
+     "add`, or remove it with `oklog formats remove`"},
     // Warnings in the preview of a drop rule
     {"drop_takes_everything", "this rule could drop every line in its topics"},
     {"drop_alert_needs", "the alert {name} needs lines that match this rule"},

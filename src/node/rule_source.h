@@ -30,6 +30,8 @@ class rule_source {
   // lines that `late` requests. A line may be delivered more than once. Returns when the task is
   // stopped or an error occurs.
   virtual env::awaitable<result<>> follow(query q, api::late_request late, const taker& take) = 0;
+  // Returns the log formats that follow() binds to a query.
+  virtual format_set formats() const { return {}; }
   // Returns the semaphore that a rule must hold while it queries a time range of length `span`.
   virtual turns& turns_for(duration span) = 0;
 };

@@ -10,6 +10,7 @@
 #include "features/drop/rule_notes.h"
 #include "features/erase/node/erase_feature.h"
 #include "features/fleet/node/fleet_feature.h"
+#include "features/formats/node/formats_feature.h"
 #include "features/hold/node/hold_feature.h"
 #include "features/keep/node/keep_feature.h"
 #include "features/loki/logql/engine/engine_question.h"
@@ -28,6 +29,7 @@ Feature& feature_set::add(Arguments&... arguments) {
 
 feature_set::feature_set(node_core core) : core_(std::move(core)) {
   const bool has_store = core_.store != nullptr;
+  if (core_.knows(cluster::log_formats_format)) add<formats_feature>(core_);
   auto& standing = add<standing_feature>(core_);
   add<fleet_feature>(core_);
   auto& bucket = add<bucket_feature>(core_);

@@ -320,6 +320,9 @@ env::awaitable<result<>> process::impl::begin_agent() {
   const auto lines = env::parse_address(own_address(ingester_->durable_address()), 0);
   const auto api = env::parse_address(own_address(api_->local()), 0);
   if (!lines || !api) co_return fail(errc::invalid, "this node has no address of its own");
+  const auto share_formats = [this] { agent_->use_formats(queries_->local.formats()); };
+  share_formats();
+  documents_->on_change(share_formats);
   co_return co_await agent_->begin(*lines, *api);
 }
 

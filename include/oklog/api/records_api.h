@@ -95,6 +95,8 @@ result<hour_digests> parse_hours(std::string_view json);
 class records_service {
  public:
   virtual ~records_service() = default;
+  // Returns the log formats of the cluster. The reference stays valid when they change.
+  virtual const format_set& formats() const = 0;
   virtual env::awaitable<void> answer_records(query q, http::responder& out) = 0;
   // Streams new records to `out`. If q.from_given is set, stored records are sent first.
   virtual env::awaitable<void> follow_records(query q, http::responder& out) = 0;

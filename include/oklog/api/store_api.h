@@ -60,6 +60,8 @@ struct count_ask {
 class query_service {
  public:
   virtual ~query_service() = default;
+  // Returns the log formats of the cluster. The reference stays valid when they change.
+  virtual const format_set& formats() const = 0;
   virtual env::awaitable<void> answer_query(query q, breadth b, http::responder& out) = 0;
   virtual env::awaitable<void> answer_histogram(query q, count_ask how, http::responder& out) = 0;
   virtual env::awaitable<void> answer_fields(query q, std::uint64_t sample, std::size_t values_max,

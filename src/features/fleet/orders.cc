@@ -254,6 +254,9 @@ orders merged(const orders& known, const orders& said) {
   orders both{said.tags, said.tagged_by, {}};
   for (auto& [name, o] : all) both.inputs.push_back(std::move(o));
   forget_gone(both.inputs);
+  const orders& newer = said.formats_version < known.formats_version ? known : said;
+  both.formats = newer.formats;
+  both.formats_version = newer.formats_version;
   return both;
 }
 
@@ -262,6 +265,10 @@ std::string to_json(const orders& o) {
   if (o.tagged_by != document::version{}) j["tagged_by"] = format(o.tagged_by);
   j["inputs"] = ordered_json::array();
   for (const order& one : o.inputs) j["inputs"].push_back(order_json(one));
+  if (o.formats_version > 0) {
+    j["formats"] = o.formats;
+    j["formats_version"] = o.formats_version;
+  }
   return json_text(j);
 }
 
@@ -273,6 +280,8 @@ result<orders> parse_orders(std::string_view json) {
   if (!std::all_of(o.tags.begin(), o.tags.end(), valid_tag))
     from.refuse("tags", "one of the tags is invalid");
   o.tagged_by = read_version_of(from, "tagged_by");
+  o.formats = from.words("formats");
+  o.formats_version = from.number("formats_version");
   from.each("inputs", document::names_max, [&o](object_reader& one) {
     o.inputs.push_back(read_order(one));
     const std::size_t n = o.inputs.size();

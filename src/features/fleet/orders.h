@@ -39,6 +39,10 @@ struct orders {
   std::vector<std::string> tags;  // The tags that are currently in effect.
   document::version tagged_by;    // The version of the agent's document, or 0 if it has none.
   std::vector<order> inputs;      // Sorted by name.
+  // The definitions of the cluster's custom log formats, and a number that increases with every
+  // change to them. An older node sends neither.
+  std::vector<std::string> formats = {};
+  std::uint64_t formats_version = 0;
   friend bool operator==(const orders&, const orders&) = default;
 };
 
@@ -64,7 +68,7 @@ orders orders_for(const document::shelf& all, std::string_view id, std::string_v
                   std::vector<std::string> own_tags, const std::vector<std::string>& has);
 
 // Merges the orders that an agent has just received (`said`) into its current orders (`known`).
-// Orders based on an older version of an input or of the agent's tags are ignored. The last
+// Orders based on an older version of an input, the formats or the tags are ignored. The last
 // `gone_kept` removed inputs are remembered, so that an outdated node cannot bring them back.
 inline constexpr std::size_t gone_kept = 1000;
 orders merged(const orders& known, const orders& said);

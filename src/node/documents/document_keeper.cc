@@ -93,6 +93,7 @@ env::awaitable<result<bool>> document_keeper::change(change_fn fn) {
     kept_ = std::move(next);
     in_force_.set(static_cast<double>(kept_->all.size()));
     file_.clear_confirmed();
+    for (const auto& listener : listeners_) listener();
     changed_.notify();
   };
   const result<bool> changed = co_await file_.change(steps);

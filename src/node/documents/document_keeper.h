@@ -59,6 +59,10 @@ class document_keeper final : public api::document_service,
     const auto any = [](std::string_view) { return result<>{}; };
     kinds_[std::move(kind)] = {any, nullptr, false, nullptr, true};
   }
+  // Adds a check that only write() runs, after the kind's other checks.
+  void set_judge(const std::string& kind, judge decide) {
+    kinds_.at(kind).decide = std::move(decide);
+  }
   // Limits a kind to `most` documents. `why` is appended to the error message.
   void limit_kind(const std::string& kind, std::size_t most, std::string why) {
     kinds_.at(kind).most = most;
@@ -98,6 +102,8 @@ class document_keeper final : public api::document_service,
 
   // This event is signaled, and version() increases, on every local or remote change.
   env::event& changed() { return changed_; }
+  // Listeners run in the order in which they were added, before any task can see the change.
+  void on_change(std::function<void()> listener) { listeners_.push_back(std::move(listener)); }
   std::uint64_t version() const { return file_.version(); }
   // Returns false while this node may be missing changes that other nodes have.
   bool caught_up() const;
@@ -156,6 +162,7 @@ class document_keeper final : public api::document_service,
   api::written_documents_ptr kept_;
   exchanged_file file_;  // file_.confirmed() lists the peers that have the same documents.
   env::event changed_;
+  std::vector<std::function<void()>> listeners_;
   bool pulled_once_ = false;
   std::size_t fetches_ = 0;  // The number of running fetches that other nodes requested.
   gauge in_force_;

@@ -17,6 +17,7 @@ class client_queries final : public api::query_service, public api::records_serv
   client_queries(env::environment env, local_data& local, const match_sources& matches,
                  live_streams& streams, admission& slots, membership& members);
 
+  const format_set& formats() const override { return local_.formats(); }
   env::awaitable<void> answer_query(query q, api::breadth b, http::responder& out) override;
   env::awaitable<void> answer_histogram(query q, api::count_ask how, http::responder& out) override;
   env::awaitable<void> answer_fields(query q, std::uint64_t sample, std::size_t values_max,

@@ -24,6 +24,7 @@ class match_sources {
                                      api::breadth b = api::breadth::cluster) const;
   // Returns the current list of erased records, which may be null.
   erased_ptr erased() const { return local_.erasures().listed(); }
+  const format_set& formats() const { return local_.formats(); }
 
  private:
   env::environment env_;

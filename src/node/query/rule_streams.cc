@@ -171,6 +171,7 @@ std::size_t rule_streams::separate_max() const {
 }
 
 env::awaitable<result<>> rule_streams::follow(query q, api::late_request late, const taker& take) {
+  CO_TRY(bind_formats(q, local_.formats()));
   q = endless(std::move(q));
   q.labels = true;
   q.without_audit = q.without_audit || !std::ranges::binary_search(q.topics, audit_topic);

@@ -19,6 +19,7 @@ class rule_streams final : public rule_source {
                live_feed& live, membership& members, const memory_limits& limits);
 
   env::awaitable<result<>> follow(query q, api::late_request late, const taker& take) override;
+  format_set formats() const override { return local_.formats(); }
   turns& turns_for(duration span) override;
 
  private:

@@ -225,6 +225,7 @@ export const noticesZh: Record<string, string> = {
   lines_dropped_by_rule: "丢弃规则 {subject} 丢弃了日志（{lines}）。要保留此类日志，请运行 `oklog drop remove {subject}`",
   drop_needs_upgrade: "这些节点运行旧版本，会保留所有日志，结果中也不会注明 `oklog drop` 的规则；请升级：{nodes}",
   drop_rule_unreadable: "此版本无法读取 `oklog drop` 的规则 {name}，因此保留其日志；请升级此节点",
+  format_unusable: "此节点无法使用日志格式 {name}（{reason}）。请用 `oklog formats add` 替换，或用 `oklog formats remove` 删除",
   keep_waits_for_upgrade: "这些节点升级后，`oklog keep` 的规则才会生效：{nodes}",
   keep_rule_unreadable: "此版本无法读取规则 {name}，仍使用之前的期限；请升级此节点，或重新设置规则",
   keep_rules_unsure: "规则可能已更改；联系上其他节点之前（最多 {time}）不会删除旧日志",

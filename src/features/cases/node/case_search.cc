@@ -19,6 +19,7 @@ env::awaitable<result<>> search_case_data(env::environment env, query_services& 
   membership alone(env.loop);
   alone.set(std::vector<cluster::member>(1, node.members.self()));
   local_data local(env, nullptr, nullptr, alone, unseen);
+  local.use_formats(node.local.formats(), node.local.formats_version());
   local.read_only(std::move(data));
   const match_sources matches(env, local, alone, node.slow);
   client_queries engine(env, local, matches, node.streams, node.slots, alone);

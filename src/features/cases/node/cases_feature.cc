@@ -135,7 +135,7 @@ env::awaitable<result<>> cases_feature::open() {
 }
 
 void cases_feature::add_routes(http::router& routes) {
-  api::add_case_routes(routes, *this, {env_.clock, core_.lists});
+  api::add_case_routes(routes, *this, {env_.clock, core_.lists, core_.queries.local.formats()});
   files_.add_routes(routes);
 }
 

@@ -14,7 +14,8 @@ namespace {
 
 env::awaitable<result<changes::request>> read_changes_request(const http::request& r,
                                                               const node_core& core) {
-  const api::question_setting with{core.common_time.clock, core.lists};
+  const api::question_setting with{core.common_time.clock, core.lists,
+                                   core.queries.local.formats()};
   parameters start;
   if (!r.param("from")) {
     CO_TRY_LET(std::string from,

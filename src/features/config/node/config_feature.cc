@@ -61,7 +61,7 @@ result<std::string> check_config_document(const node_core& core, const http::req
     return next.text;
   }
   TRY(trial.write(of, next, ulid()));
-  if (of.kind != "input") {
+  if (of.kind != "input" && of.kind != "format") {
     TRY(core.documents.may_reach_machine(r, of, next.text));
   }
   return next.text;
@@ -87,6 +87,8 @@ result<std::string> check_config_change(const node_core& core, const http::reque
   // Retention and drop rules are previewed through their own routes.
   if (!asked.contains("document") || of.kind == "keep" || of.kind == "drop")
     return std::string("{}\n");
+  if (!core.documents.knows(of.kind))
+    return fail(errc::invalid, "this node must be upgraded first");
   TRY_LET(const std::string text, check_config_document(core, r, of, asked));
   return "{\"document\":" + text + "}\n";
 }

@@ -45,8 +45,8 @@ json valid_claims(const document::shelf& all, const document::edition* record) {
 }  // namespace
 
 bool is_config_kind(std::string_view kind) {
-  return std::ranges::count(split("keep drop receiver alert transfer input search board", ' '),
-                            kind) > 0;
+  return std::ranges::count(
+             split("format keep drop receiver alert transfer input search board", ' '), kind) > 0;
 }
 
 const document::edition* find_config_object(const document::shelf& all, const document::title& of) {

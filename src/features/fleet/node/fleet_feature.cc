@@ -1,11 +1,14 @@
 #include "features/fleet/node/fleet_feature.h"
 
 #include "node/notices.h"
+#include "node/query/query_services.h"
 
 namespace oklog::node {
 
 fleet_feature::fleet_feature(const node_core& core)
-    : core_(core), manager_(core.env, core.members, core.documents, core.auth, core.registry) {
+    : core_(core),
+      manager_(core.env, core.members, core.documents, core.auth, core.queries.local,
+               core.registry) {
   manager_.add_kinds();
 }
 

@@ -6,9 +6,11 @@
 #include "features/fleet/node/agent_views.h"
 #include "features/fleet/node/fleet_kinds.h"
 #include "features/fleet/node/reach_overlaps.h"
+#include "node/query/local_data.h"
 #include "oklog/base/hash.h"
 #include "oklog/base/json.h"
 #include "oklog/env/repeat.h"
+#include "oklog/query/formats/definitions.h"
 #include "oklog/record/topic_template.h"
 
 namespace oklog::node {
@@ -75,11 +77,12 @@ bool may_write_some_of(const access::topic_limit& limit, std::string_view topic)
 
 fleet_manager::fleet_manager(env::environment env, const membership& members,
                              document_keeper& documents, const authorizer& auth,
-                             metrics_registry& registry)
+                             const local_data& data, metrics_registry& registry)
     : env_(env),
       members_(members),
       documents_(documents),
       authorizer_(auth),
+      data_(data),
       agents_(static_cast<std::uint64_t>(std::max<std::int64_t>(0, unix_ms(env.clock.now())))),
       round_(env, members, agents_),
       moved_(env.loop) {
@@ -270,6 +273,8 @@ env::awaitable<result<api::agent_answer>> fleet_manager::hear(const http::reques
     fleet::orders orders = maker().make(how.id, how.host, how.tags, has);
     if (members_.hold().on) orders.inputs.clear();
     withhold_other_topics(*by.who, how.id, orders);
+    orders.formats = definitions_of(data_.formats().custom());
+    orders.formats_version = data_.formats_version();
     std::string digest = digest_of(orders);
     const boot_time now = env_.clock.boot();
     if (digest != known || now >= until) {

@@ -19,11 +19,13 @@
 
 namespace oklog::node {
 
+class local_data;
+
 class fleet_manager final : public api::fleet_service {
  public:
   // All arguments must outlive this object.
   fleet_manager(env::environment env, const membership& members, document_keeper& documents,
-                const authorizer& auth, metrics_registry& registry);
+                const authorizer& auth, const local_data& data, metrics_registry& registry);
 
   // Registers the document kinds "input" and "agent".
   void add_kinds();
@@ -74,6 +76,7 @@ class fleet_manager final : public api::fleet_service {
   const membership& members_;
   document_keeper& documents_;
   const authorizer& authorizer_;
+  const local_data& data_;  // Provides the log formats.
   agent_registry agents_;
   fleet_round round_;
   std::array<gauge, 4> in_state_;

@@ -31,7 +31,7 @@ class pattern_search {
 
   std::uint64_t step_ms() const;
   histogram_axis axis_of(std::uint64_t spans) const;
-  env::awaitable<result<>> count(const query& asked, histogram_axis axis);
+  env::awaitable<result<>> count(query asked, histogram_axis axis);
   env::awaitable<result<bool>> try_count(const query& asked, histogram_axis axis);
   env::awaitable<result<coverage>> read(query asked, const record_taker& take,
                                         std::function<bool()> enough = {});
@@ -61,7 +61,8 @@ histogram_axis pattern_search::axis_of(std::uint64_t spans) const {
   return api::loki::axis_in_steps(q_.lines.asked, (steps + spans - 1) / spans * step_ms());
 }
 
-env::awaitable<result<>> pattern_search::count(const query& asked, histogram_axis axis) {
+env::awaitable<result<>> pattern_search::count(query asked, histogram_axis axis) {
+  CO_TRY(bind_formats(asked, matches_.formats()));
   CO_TRY_LET(const bool counted, co_await try_count(asked, axis));
   if (counted) co_return result<>{};
   counts_ = time_histogram();

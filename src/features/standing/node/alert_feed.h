@@ -55,7 +55,7 @@ class alert_feed final : public alert_input {
   api::list_service* lists_;
   list_ptr list_;  // The rule's list, once it has been loaded.
   const bool by_field_;
-  const grouping by_;
+  grouping by_;
   std::map<std::string, field_name> template_fields_;
   const std::int64_t over_;
   const std::int64_t delay_;

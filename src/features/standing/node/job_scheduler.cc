@@ -327,6 +327,12 @@ env::awaitable<void> job_scheduler::run() {
   co_await running_.join();
 }
 
+void job_scheduler::restart_jobs() {
+  for (const auto& [of, run] : runs_) {
+    if (run->begun()) run->stop();
+  }
+}
+
 duration job_scheduler::rest() const {
   const bool idle = runs_.empty() && wanted_.empty() && yielded_.empty();
   return idle && documents_.caught_up() ? no_jobs_look_every : jobs_look_every;

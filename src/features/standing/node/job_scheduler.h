@@ -52,6 +52,8 @@ class job_scheduler {
   using work_test = std::function<bool(const document::title& of, const document::edition& is)>;
   void run_stopped_if(work_test test) { has_work_left_ = std::move(test); }
   void set_journals(journal_factory open) { open_journal_ = std::move(open); }
+  // Restarts the running jobs, which continue from their journals.
+  void restart_jobs();
 
   // Runs until the task is cancelled. Waits for the documents to sync before starting any job.
   env::awaitable<void> run();

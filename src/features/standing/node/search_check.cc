@@ -18,4 +18,16 @@ document_keeper::check with_search_check(document_keeper::check check, const new
   };
 }
 
+env::awaitable<result<>> check_log_format(std::string text, format_set known,
+                                          const new_formats& formats) {
+  CO_TRY_LET(query q, api::parse_question(text_in(parse_json(text), "question")));
+  if (q.format_name.empty() || document::is_paused(text)) co_return result<>{};
+  CO_TRY(bind_formats(q, known));
+  const std::vector<ulid> older = formats.outdated(cluster::log_formats_format);
+  if (older.empty()) co_return result<>{};
+  co_return fail(errc::invalid, "node " + formats.name_of(older.front()) +
+                                    " runs an older version that would ignore -format. Upgrade "
+                                    "all nodes first");
+}
+
 }  // namespace oklog::node

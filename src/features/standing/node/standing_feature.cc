@@ -81,6 +81,11 @@ void standing_feature::add_document_kinds() {
   };
   core_.documents.add_kind("alert", with_list_check(with_search_check(check_any_alert, formats),
                                                     core_.lists, formats, cluster::lists_format));
+  for (const char* kind : {"alert", "transfer"}) {
+    core_.documents.set_judge(kind, [this](const document::title&, std::string text) {
+      return check_log_format(std::move(text), core_.queries.local.formats(), core_.formats);
+    });
+  }
   core_.documents.keep_state_if("alert", standing::watches_the_same);
   const std::size_t rules = core_.queries.slots.limits().rules;
   core_.documents.limit_kind(
@@ -126,6 +131,11 @@ void standing_feature::start(env::task_group& tasks) {
     tasks.spawn(keep_alert_lists(core_.env.loop, core_.documents, *core_.lists));
   }
   if (core_.store == nullptr) return;
+  // A job keeps the log formats with which its stream began.
+  core_.documents.on_change([this, seen = core_.queries.local.formats_version()]() mutable {
+    const std::uint64_t version = core_.queries.local.formats_version();
+    if (std::exchange(seen, version) != version) scheduler_.restart_jobs();
+  });
   scheduler_.add_kind("transfer", transfer_maker(core_.common_time, core_.own_url(), refused(),
                                                  core_.erasures, core_.lists));
   scheduler_.add_kind("alert", alert_maker(core_.common_time, setup_of_alerts(), core_.registry));
