@@ -1,6 +1,6 @@
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc)
 list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
-set(cold_folders "/cmd/oklog/(access|agents|backup|bucket|case|changes|config|drop|erase|keep|labels|manual|members|restore|serve|standing|status|verify)/")
+set(cold_folders "/cmd/oklog/(access|agents|backup|bucket|case|changes|config|drop|erase|formats|keep|labels|manual|members|restore|serve|standing|status|verify)/")
 set(hot_sources ${sources})
 set(cold_sources ${sources})
 list(FILTER hot_sources EXCLUDE REGEX ${cold_folders})

@@ -51,6 +51,7 @@ constexpr verb verbs[] = {
     {"standing", "Manage outputs that the cluster runs for you", run_standing},
     {"case", "Preserve and export lines for an investigation", run_case},
     {nullptr, "MANAGE DATA", nullptr},
+    {"formats", "List, test and add the formats that give logs their fields", run_formats},
     {"keep", "Show or set retention by topic", run_keep},
     {"drop", "Drop, sample or rate-limit incoming lines", run_drop},
     {"erase", "Permanently delete matching lines", run_erase},

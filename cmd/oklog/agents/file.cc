@@ -39,7 +39,7 @@ class json_in_lines {
  public:
   result<> add(const yaml_node& node, int depth = 0) {
     if (depth > nesting_max || text_.size() > document::text_bytes_max) {
-      return wrong_at(node, "this input is too large or nested too deeply");
+      return wrong_at(node, "this definition is too large or nested too deeply");
     }
     go_to(node);
     if (node.is_map()) return add_map(node, depth);
@@ -189,6 +189,12 @@ result<> read_all_of(const yaml_node& node, std::vector<typed_input>& to) {
 }
 
 }  // namespace
+
+result<std::string> json_on_same_lines(const yaml_node& node) {
+  json_in_lines text;
+  TRY(text.add(node));
+  return text.text();
+}
 
 result<typed_input> read_typed_input(const yaml_node& node) {
   return read_typed(node);

@@ -27,4 +27,7 @@ result<std::vector<typed_input>> read_typed_inputs(std::string_view text);
 // Reads one input. It fails like read_typed_inputs().
 result<typed_input> read_typed_input(const yaml_node& node);
 
+// Converts YAML to JSON with every value on its original line. Fails with errc::invalid.
+result<std::string> json_on_same_lines(const yaml_node& node);
+
 }  // namespace oklog::cmd

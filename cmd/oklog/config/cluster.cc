@@ -63,8 +63,11 @@ env::awaitable<result<std::vector<config_object>>> config_cluster::read(
     co_return all;
   }
   const std::string documents(kind.document);
-  CO_TRY_LET(const auto editions, co_await api::list_documents(by, node, documents));
-  for (const api::named_edition& one : editions) {
+  const auto editions = co_await api::list_documents(by, node, documents);
+  // An older node does not know log formats, and it refuses to check or save one.
+  if (!editions && editions.error().code == errc::not_found && documents == "format") co_return all;
+  if (!editions) co_return editions.error();
+  for (const api::named_edition& one : *editions) {
     all.push_back({&kind, one.name, parse_ordered_json(one.is.text), one.is.at});
     if (kind.name_key() == "topic") all.back().name = text_in(all.back().document, "topic");
   }

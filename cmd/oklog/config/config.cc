@@ -65,7 +65,8 @@ int run_config(const std::vector<std::string>& args) {
   flags f("config",
           "Exports the cluster's configuration as YAML, or applies YAML files to the cluster. This "
           "covers alerts, receivers, managed outputs, retention rules, drop rules, fleet inputs, "
-          "saved searches and dashboards. Exit codes: 0 done, 1 refused, 2 error, 3 only some "
+          "log formats, saved searches and dashboards. Exit codes: 0 done, 1 refused, 2 error, 3 "
+          "only some "
           "changes were applied, 4 -dry-run found differences.",
           "export [FILE|DIR] | apply FILE|DIR... [flags]");
   f.add("store", store, "address of any store node");

@@ -87,7 +87,8 @@ class config_exporter {
     }
     if (kind.document == "alert") name_receivers(form, receivers_);
     if (!o_.secrets && hide_form_secrets(form)) has_omitted_ = true;
-    if (kind.document != "input" && !o_.json) unwrap_single_values(form);
+    if (kind.document != "input" && kind.document != "format" && !o_.json)
+      unwrap_single_values(form);
     all_[std::string(kind.section)].push_back(std::move(form));
     co_return result<>{};
   }

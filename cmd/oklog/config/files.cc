@@ -10,6 +10,7 @@
 #include "cmd/oklog/agents/file.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/spelling.h"
+#include "features/formats/format_document.h"
 #include "oklog/api/hashed_files_api.h"
 #include "oklog/api/list_api.h"
 #include "oklog/base/ascii.h"
@@ -74,6 +75,19 @@ std::span<const yaml_node> yaml_values(const yaml_node& value) {
   return value.is_list() ? std::span(value.items) : std::span(&value, 1);
 }
 
+result<> read_log_format(const yaml_node& node, typed_object& object) {
+  TRY_LET(const std::string text, json_on_same_lines(node));
+  TRY_LET(const format_ptr parsed, parse_format(text));
+  if (const result<> allowed = formats::check_custom_name(parsed->name()); !allowed) {
+    return yaml_mistake(node["name"], allowed.error().what);
+  }
+  object.name = parsed->name();
+  object.form = parse_ordered_json(text);
+  object.form.erase("name");
+  object.lines[""] = node.line;
+  return {};
+}
+
 // Parses the objects in one YAML file. Every error message begins with "line N: ".
 class config_reader {
  public:
@@ -129,6 +143,8 @@ class config_reader {
       object.form = parse_ordered_json(fleet::to_json(typed.is));
       object.name = typed.name;
       object.lines[""] = node.line;
+    } else if (kind.document == formats::format_kind) {
+      TRY(read_log_format(node, object));
     } else {
       TRY(read_members(kind, node, object));
       object.name = text_in(object.form, name_key);

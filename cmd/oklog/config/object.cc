@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <optional>
 
+#include "cmd/oklog/agents/file.h"
+#include "cmd/oklog/config/files.h"
 #include "cmd/oklog/typed_time.h"
 #include "features/drop/rule_notes.h"
 #include "features/fleet/input_document.h"
+#include "features/formats/format_document.h"
 #include "features/keep/keep_api.h"
 #include "features/keep/node/rule_document.h"
 #include "features/standing/transfer_rule.h"
@@ -47,6 +50,8 @@ void put_unless_empty(ordered_json& to, const std::string& key, const ordered_js
 // conditions, so that older nodes cannot misinterpret newer kinds of condition.
 std::string_view key_of_parameter(std::string_view name) {
   if (is_among(name, "field extracted cased pattern1 pattern2 derived")) return "where";
+  if (name == "format") return {};  // This is the output format, which a rule ignores.
+  if (name == format_parameter) return "format";
   return is_among(name, "typed derived_search") ? "search" : name;
 }
 
@@ -78,7 +83,9 @@ std::string query_string_of(const ordered_json& form, std::string_view keys) {
   for (const std::string& key : config_keys(keys)) {
     // If the value is not an array, this loop runs once.
     for (const ordered_json& value : member_in(form, key)) {
-      text.append(text.empty() ? "" : "&").append(key).append("=");
+      text.append(text.empty() ? "" : "&")
+          .append(key == "format" ? format_parameter : key)
+          .append("=");
       text += value.is_string() ? percent_encode(value.get<std::string>()) : "true";
     }
   }
@@ -105,7 +112,7 @@ result<parameters> meaning_of_question(const std::string& text) {
 
 // Finds the key that makes a query invalid by parsing each key on its own.
 error blame_query_key(const ordered_json& form, const error& why) {
-  for (const std::string& key : config_keys("topic extract case q and not where search")) {
+  for (const std::string& key : config_keys("topic extract case q and not where search format")) {
     const std::string keys = key == "topic" ? key : key + " regex i extract";
     const auto alone = api::parse_question(query_string_of(form, keys));
     if (alone || !form.contains(key)) continue;
@@ -230,6 +237,19 @@ ordered_json input_form(const ordered_json& document) {
     const bool omitted = one.key() == "name" || is_among(one.key(), input_state_keys);
     if (!omitted && !one.value().is_null()) form[one.key()] = one.value();
   }
+  return form;
+}
+
+// Comments are not part of the form, so a format that only differs in them is left unchanged.
+ordered_json log_format_form(const ordered_json& document) {
+  const auto documents = load_yaml_strictly(text_in(document, "text"));
+  if (!documents) return document;
+  const auto map = std::ranges::find_if(*documents, &yaml_node::is_map);
+  if (map == documents->end()) return document;
+  const result<std::string> text = json_on_same_lines(*map);
+  if (!text) return document;
+  ordered_json form = parse_ordered_json(*text);
+  form.erase("name");
   return form;
 }
 
@@ -407,6 +427,7 @@ ordered_json form_of(const config_kind& kind, const ordered_json& document) {
   ordered_json form = ordered_json::object();
   if (!document.is_object()) return form;
   if (kind.query == rule_query_keys) return rule_form(kind, document);
+  if (kind.document == formats::format_kind) return log_format_form(document);
   if (kind.document == fleet::input_kind) return input_form(document);
   if (document::is_saved_kind(kind.document)) return saved_form(document);
   for (const char* key : {"disk", "bucket"}) {
@@ -425,6 +446,13 @@ result<> apply_form(config_object& object, const ordered_json& form, const std::
   const std::string_view kind = object.kind->document;
   if (kind == node::keep_kind) return apply_keep_form(object, form);
   if (document::is_saved_kind(kind)) return apply_saved_form(object, form);
+  if (kind == formats::format_kind) {
+    ordered_json named{{"name", object.name}};
+    named.update(form);
+    const std::string yaml = std::string(trim(config_yaml(named))) + "\n";
+    object.document = parse_ordered_json(formats::format_document(yaml));
+    return {};
+  }
   if (kind == "receiver") {
     object.document = ordered_json{{"notify", texts_in(form, "notify")},
                                    {"settings", settings_in_form(form)},

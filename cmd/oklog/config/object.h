@@ -25,14 +25,16 @@ struct config_kind {
 };
 
 inline constexpr std::string_view rule_query_keys =
-    "topic search case q and not regex i invert where extract";
+    "topic search case q and not regex i invert where extract format";
 inline constexpr std::string_view page_query_keys =
     "topic search case q and not regex i invert where extract off window from to live order column "
     "line tab against compare sort rank since stat field by";
 
-// Changes are applied in this order. Retention and drop rules come first, because their previews
-// depend on the existing alerts and outputs. Receivers come before the alerts that refer to them.
-inline constexpr std::array<config_kind, 8> config_kinds{{
+// Changes are applied in this order. Formats and receivers come before the rules that refer to
+// them. Retention and drop rules come early, because their previews depend on the existing alerts
+// and outputs.
+inline constexpr std::array<config_kind, 9> config_kinds{{
+    {"formats", "log format", "format", "", ""},
     {"retention", "retention rule", "keep", "", "disk bucket"},
     {"drop", "drop rule", "drop", rule_query_keys, "list list-column list-exact keep by above"},
     {"receivers", "receiver", "receiver", "", "topic notify set"},

@@ -17,6 +17,12 @@ namespace {
 
 using config_action = config_change::action;
 
+// Returns true if the drop rule reads fields, which a log format could define.
+bool may_use_formats(const config_change& change) {
+  const auto q = api::parse_question(text_in(change.after.document, "question"));
+  return !q || q->where.asks_text() || q->lacks_format() || change.after.document.contains("by");
+}
+
 class config_planner {
  public:
   config_planner(const config_cluster& cluster, const config_options& o, const config_files& files)
@@ -202,6 +208,17 @@ class config_planner {
   }
 
   env::awaitable<result<>> preview_drop_rule(config_change& change) const {
+    const auto changes_format = [&change](const config_change& one) {
+      const std::string named = text_in(change.typed->form, "format");
+      return one.after.kind->document == "format" && one.what != config_action::take_over &&
+             (named.empty() || named == one.after.name);
+    };
+    const auto changed = std::ranges::find_if(plan_.changes, changes_format);
+    if (changed != plan_.changes.end() && may_use_formats(change)) {
+      change.objections.push_back("it cannot be previewed until " + changed->title() +
+                                  " has been applied. Apply the formats first to see its effect");
+      co_return result<>{};
+    }
     CO_TRY_LET(http::client_request what, rule_request(cluster_.node, change.after, true, false));
     CO_TRY_LET(const std::string body, co_await cluster_.ask(std::move(what)));
     CO_TRY_LET(const drop::plan plan, drop::parse_plan(body));

@@ -278,6 +278,19 @@ constexpr command_guide command_guides[] = {
      .groups = {{"EXPORT", "secrets"},
                 {"APPLY", "dry-run yes set prune anyway"},
                 {"OUTPUT", "json"}}},
+    {.verb = "formats",
+     .examples = R"(
+  oklog formats                                  # list the built-in and custom formats
+  oklog formats show postgresql                  # print a format's YAML
+  oklog formats test /var/log/nginx/error.log    # show how a log would be read
+  oklog formats test app.log -formats shop.yaml  # try your own format before you add it
+  oklog formats add shop.yaml                    # add or replace a format for the whole cluster
+  oklog formats remove shop                      # remove a custom format
+)",
+     .words = "NAME is the name of a format. FILE is a YAML file for `add`, and a log for `test`. "
+              "Use - for standard input.",
+     .actions = "list show add remove test",
+     .groups = {{"TEST", "format formats"}, {"OUTPUT", "json"}}},
     {.verb = "drop",
      .examples = R"(
   # Drop successful health checks in the topic web.
