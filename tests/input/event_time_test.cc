@@ -89,6 +89,19 @@ TEST_CASE("event time: the timestamps of common loggers are parsed at the start 
   }
 }
 
+TEST_CASE("event time: a line gets its own time after any number of undated lines", "[input]") {
+  for (const char* line : {"4711:M 21 Dec 2026 06:45:07 * Ready", "- - - [21/Dec/2026:06:45:07] x",
+                           "type=SYSCALL msg=audit(1797835507:42): arch=c000003e"}) {
+    INFO(line);
+    event_time times(at("2026-12-31T00:00:00Z"));
+    event_time pushed = times;
+    pushed.limit_search();
+    for (int i = 0; i < 300; ++i) CHECK((!times.own_date("used:0") && !pushed.own_date("used:0")));
+    CHECK(shown(times.own_date(line).value_or(0)) == "2026-12-21T06:45:07Z");
+    CHECK(!pushed.own_date(line));
+  }
+}
+
 TEST_CASE("event time: less common timestamp formats are parsed at the start of a line",
           "[input]") {
   const std::vector<std::string> same_second{

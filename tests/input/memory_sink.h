@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "oklog/base/prng.h"
+#include "oklog/input/agent_formats.h"
 #include "oklog/input/input.h"
 
 namespace oklog::input {
@@ -26,6 +27,7 @@ class memory_sink final : public sink {
     return origins_.size();
   }
   void close(stream_number) override {}
+  const agent_formats& formats() const override { return log_formats; }
 
   env::awaitable<result<mark>> add(stream_number to, std::span<const piece> pieces,
                                    position after) override {
@@ -83,6 +85,8 @@ class memory_sink final : public sink {
       if (!a.after.source.empty()) states_[a.after.source] = a.after.state;
     }
   }
+
+  agent_formats log_formats;
 
  private:
   struct added {

@@ -53,8 +53,8 @@ USED = {
     "query tea {file}": FILE_SEARCH + " order",
     "grep tea {file}": "? color json line-buffered include exclude* *group-separator label binary-files no-ignore-case",
     "forward {ingester}": "ack api debug label log.file mask on-full prefix* spool* strip-color time topic token.* tls.ca "
-                          "config config.check exec file fleet host.interval journal* kafka kafka.topic kubernetes.* "
-                          "mq mq.queue mq.url-file socket system",
+                          "config config.check exec file fleet format formats multiline host.interval journal* kafka "
+                          "kafka.topic kubernetes.* mq mq.queue mq.url-file socket system",
 }
 
 # In each entry, the first command line warns that the flag has no effect, and the second one uses the flag.
@@ -81,6 +81,7 @@ COMBINATIONS = [
     *((flag, f"{command} -config.check -config /dev/null {unused}", f"{command} -config.check -config /dev/null {used}")
       for command in ("forward", "ingeststore")
       for flag, unused, used in (("multiline", "-multiline auto", "-multiline auto -file {file}"),
+                                 ("format", "-format redis", "-format redis -file {file}"),
                                  ("time", "-time line", "-time line -file {file}"),
                                  ("zone", "-file {file} -zone UTC -time now", "-file {file} -zone UTC"),
                                  ("exec.interval", "-exec.interval 5s", "-exec.interval 5s -exec true"),
