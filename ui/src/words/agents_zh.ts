@@ -165,9 +165,10 @@ export const agentsZh: Record<string, string> = {
   "No machines match yet": "目前没有机器",
   "More: multi-line entries, labels, gradual rollout …": "更多：多行合并、附加标签、先在少数机器上试运行…",
   "Multi-line entries": "多行合并",
-  "one entry per line": "每行单独一条",
-  "Enter auto to keep stack traces together, or a regular expression that matches the first line of an entry":
-    "auto：保持堆栈信息完整。或填写匹配记录首行的正则表达式",
+  "Enter auto to keep stack traces together, none for single lines, or a regular expression for an entry's first line":
+    "auto：保持堆栈信息完整。none：每行单独一条。或填写匹配记录首行的正则表达式",
+  "Log format": "日志格式",
+  "Enter a name such as postgresql, or none to turn recognition off": "填写名称（如 postgresql），或填写 none 以关闭自动识别",
   "Labels": "附加标签",
   "Read existing files": "已有文件的起点",
   "automatic (from the end if older than a day)": "自动：一天以前的文件从末尾开始",
