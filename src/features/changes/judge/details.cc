@@ -1,6 +1,7 @@
 #include "features/changes/judge/details.h"
 
 #include "features/changes/judge/clues.h"
+#include "oklog/query/fields.h"
 
 namespace oklog::changes {
 namespace {
@@ -35,6 +36,10 @@ std::vector<shared_value> shared_values_of(const candidate& c, const probe_count
     const double own = std::min(lines, static_cast<double>(v.lines));
     if (own < std::max(3.0, shared_share_min * lines) || v.name == c.facts.name) continue;
     if (v.value.size() > shared_value_bytes_max || names_sort_of_line(v.name)) continue;
+    const auto is_same_path = [&v](const line_value& other) {
+      return other.name == "path" && other.value == v.value && other.lines == v.lines;
+    };
+    if (v.name == url_path_field && std::ranges::any_of(seen.values, is_same_path)) continue;
     const value_spread spread = spread_of(v, c);
     if (v.is_label && spread.with_field == 0) continue;
     const double theirs = std::max(0.0, spread.with_value - own);
