@@ -18,7 +18,7 @@ struct line_flow {
   double per_minute = 10;
   int from = -150;
   int to = 30;
-  std::string values = {};  // Such as "a=1 b=2". node, pod and version are labels.
+  std::string values = {};  // Such as "a=1 b=2". node, pod, source and version are labels.
   float took_ms = 0;
 
   pattern_id id() const { return id_of_shape(text); }
@@ -27,7 +27,7 @@ struct line_flow {
     for (std::string_view rest = values; !rest.empty();) {
       const std::string name(take_until(rest, '='));
       all.push_back({name, std::string(take_until(rest, ' ')),
-                     name == "node" || name == "pod" || name == "version"});
+                     name == "node" || name == "pod" || name == "source" || name == "version"});
     }
     return all;
   }
@@ -65,6 +65,11 @@ inline void count_flow(service_counts& s, const line_flow& flow, std::uint32_t s
     s.shapes.push_back({flow.id(), flow.text, flow.level, flow.text.starts_with("GET"), none});
   }
   s.shapes[shape].lines[span] += lines;
+  if (const std::optional<unit_event> event = unit_event_in(flow.text)) {
+    auto unit = std::ranges::find(s.units, event->unit, &unit_counts::name);
+    if (unit == s.units.end()) unit = s.units.insert(unit, {event->unit, {none, none, none, none}});
+    unit->lines.at(static_cast<std::size_t>(event->kind))[span] += lines;
+  }
   duration_counts& took = s.durations.front();
   const auto first = static_cast<std::uint32_t>(took.measures.size());
   if (flow.took_ms > 0) took.measures.resize(first + lines, {span, shape, flow.took_ms});

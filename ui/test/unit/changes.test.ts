@@ -10,6 +10,7 @@ const finding = (j: object) => readReport({ findings: [j] })!.findings[0]!;
 test("changes: each finding has the same title in the UI as in `oklog changes`, and always names its services", () => {
   const silent = { kind: "silent", title: "fell silent" };
   assert.equal(titleOf(finding(silent)), "all services: fell silent");
+  assert.equal(titleOf(finding({ kind: "failed", level: "fatal", service: "shop", title: "crashed" })), "shop: crashed");
   assert.equal(titleOf(finding({ ...silent, services: ["web", "db"] })), "web, db: fell silent");
   const slower = finding({ kind: "slower", service: "web", title: "slower for path=/a", name: "path", value: "/a" });
   assert.equal(titleOf(slower), "web: slower for path=/a");
