@@ -5,6 +5,7 @@ import pathlib
 import shutil
 import subprocess
 import sys
+import tempfile
 import time
 from typing import Callable
 
@@ -43,3 +44,17 @@ def from_conda_forge(name: str, version: str) -> pathlib.Path:
     """Returns the prefix of an environment that contains this package."""
     return cached(f"{name}-{version}", lambda directory: run(
         "micromamba", "create", "-y", "-p", str(directory), "-c", "conda-forge", f"{name}={version}"))
+
+
+def from_debian(name: str, *packages: str) -> pathlib.Path:
+    """Unpacks Debian's packages, and the dependencies that this machine lacks, and returns their root directory.
+
+    Installing them instead would create users and enable services, such as an SSH server."""
+    def unpack(directory: pathlib.Path) -> None:
+        plan = subprocess.check_output(["apt-get", "install", "--simulate", "--no-install-recommends", *packages], text=True)
+        needed = {line.split()[1] for line in plan.splitlines() if line.startswith("Inst ")}
+        with tempfile.TemporaryDirectory() as downloads:
+            run("env", "-C", downloads, "apt-get", "download", *sorted(needed.union(packages)))
+            for package in pathlib.Path(downloads).glob("*.deb"):
+                run("dpkg", "-x", str(package), str(directory))
+    return cached(name, unpack)
