@@ -12,7 +12,7 @@ namespace oklog::changes {
 enum class history_state : std::uint8_t {
   enough,
   shortened,   // The baseline is shorter than requested, but long enough to use.
-  too_little,  // The baseline is too short, so nothing was evaluated.
+  too_little,  // The baseline is too short, so only failed units are reported.
 };
 
 struct report {

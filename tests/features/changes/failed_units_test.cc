@@ -10,7 +10,7 @@ namespace oklog::changes::failed_units_test {
 namespace {
 
 constexpr std::string_view segfault = "Main process exited, code=killed, status=11/SEGV";
-constexpr std::string_view failure = "Failed with result 'exit-code'.";
+constexpr std::string_view exit_result = "Failed with result 'exit-code'.";
 
 line_flow unit_message(const std::string& unit, std::string_view message, int minute) {
   return {"systemd", unit + ".service: " + std::string(message), line_level::warn, 1, minute,
@@ -68,7 +68,7 @@ TEST_CASE("changes: systemd's messages about a unit are recognized with or witho
 
 TEST_CASE("changes: a crash ranks above a flood of new errors, and a failed job ranks below it") {
   CHECK(reported({{"mail", "no route", line_level::error, 50, 2},
-                  unit_message("backup", failure, 10),
+                  unit_message("backup", exit_result, 10),
                   unit_message("shop", segfault, 20)}) ==
         "shop: crashed; mail: a new error; backup: failed");
 }
@@ -82,17 +82,17 @@ TEST_CASE("changes: a unit's own errors and its silence are listed under its cra
 
 TEST_CASE("changes: a unit that obeys a request to stop has not failed") {
   const std::string_view stop = "Main process exited, code=exited, status=143/n/a";
-  CHECK(reported({unit_message("shop", stop, 9), unit_message("shop", failure, 9)}).empty());
-  CHECK(reported({unit_message("shop", stop, 9), unit_message("shop", failure, 10)}).empty());
-  CHECK(reported({unit_message("shop", stop, 9), unit_message("shop", failure, 9),
-                  unit_message("shop", failure, 10)}) == "shop: failed");
+  CHECK(reported({unit_message("shop", stop, 9), unit_message("shop", exit_result, 9)}).empty());
+  CHECK(reported({unit_message("shop", stop, 9), unit_message("shop", exit_result, 10)}).empty());
+  CHECK(reported({unit_message("shop", stop, 9), unit_message("shop", exit_result, 9),
+                  unit_message("shop", exit_result, 10)}) == "shop: failed");
 }
 
 TEST_CASE("changes: a unit that fails all the time is reported only if that gets worse") {
-  const line_flow often = repeated(unit_message("job", failure, -150), 0.1);
+  const line_flow often = repeated(unit_message("job", exit_result, -150), 0.1);
   CHECK(reported({often}).empty());
-  CHECK(reported({repeated(unit_message("job", failure, -105), 1.0 / 60)}).empty());
-  CHECK(reported({often, repeated(unit_message("job", failure, 15), 10)}) == "job: failed");
+  CHECK(reported({repeated(unit_message("job", exit_result, -105), 1.0 / 60)}).empty());
+  CHECK(reported({often, repeated(unit_message("job", exit_result, 15), 10)}) == "job: failed");
   CHECK(reported({often, unit_message("job", segfault, 15)}) == "job: crashed");
 }
 
@@ -100,6 +100,13 @@ TEST_CASE("changes: an earlier crash loop does not hide a crash") {
   CHECK(reported({repeated(unit_message("shop", segfault, -70), 6, -66),
                   unit_message("shop", segfault, 20)}) == "shop: crashed");
   CHECK(reported({repeated(unit_message("shop", segfault, -40), 6)}) == "shop: crashed");
+}
+
+TEST_CASE("changes: a crash is reported even if there is too little history") {
+  const line_flows flows{unit_message("shop", segfault, 20)};
+  const report r = judge_flows(flows, overview_of_flows(flows));
+  CHECK(r.history == history_state::too_little);
+  CHECK(headlines(r.findings) == "shop: crashed");
 }
 
 TEST_CASE("changes: a dump of counters or memory is not a finding") {

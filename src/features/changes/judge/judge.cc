@@ -106,7 +106,10 @@ candidates find_candidates(const overview& now, const overview* earlier) {
   } else {
     kept->all = make_scene(now, static_cast<int>(now.range_begin));
   }
-  if (history_of_scene(kept->all) == history_state::too_little) return {{}, false, kept};
+  if (history_of_scene(kept->all) == history_state::too_little) {
+    kept->listed = find_failed_units(kept->all);  // A crash is significant without any baseline.
+    return next_probes(kept);
+  }
   kept->listed = all_candidates(kept->all);
   kept->traces = find_trace_leads(kept->all, kept->listed);
   return next_probes(kept);
