@@ -25,8 +25,10 @@ constexpr std::pair<std::string_view, std::string_view> ambiguous[] = {
     {"stream", "topic"},     {"grep", "topic"},        {"tail", "topic"},
     {"logs", "topic"},       {"patterns", "files"},    {"forward", "format"}};
 
-// OKLOG_LIST and OKLOG_EXTRACT reach only the commands that had these flags first.
+// OKLOG_LIST and OKLOG_EXTRACT reach only the commands that had these flags first. An agent's
+// OKLOG_FORMAT and OKLOG_FORMATS must not affect the searches that run in the same environment.
 bool gained_flag_later(const std::string& verb, const std::string& flag) {
+  if (flag == "format" || flag == "formats") return verb != "forward" && verb != "ingeststore";
   if (verb == "query" || verb == "tail" || verb == "logs") return false;
   return flag == "extract" || ((flag == "list" || flag.starts_with("list-")) && verb != "alert");
 }

@@ -86,7 +86,12 @@ result<where_clause> pattern_flags::conditions() const {
 
 extraction pattern_flags::extracted() const {
   auto made = extraction::make(extract, ignore_case);
-  return made ? std::move(*made) : extraction();
+  return (made ? std::move(*made) : extraction()).with_formats(formats());
+}
+
+format_choice pattern_flags::formats() const {
+  if (format_name.empty()) return format_choice(known_formats);
+  return format_choice::forced(known_formats.find(format_name));
 }
 
 void pattern_flags::append_to(std::vector<http::parameter>& p) const {
@@ -102,6 +107,8 @@ void pattern_flags::append_to(std::vector<http::parameter>& p) const {
   for (const std::string& t : topics) p.push_back({"topic", t});
   for (const std::string& condition : where) p.push_back({"where", condition});
   for (const std::string& pattern : extract) p.push_back({"extract", pattern});
+  if (!format_name.empty()) p.push_back({std::string(format_parameter), format_name});
+  if (format_fields) p.push_back({"format_fields", "1"});
   if (shows_origins()) p.push_back({"labels", "1"});
   if (bare) p.push_back({"bare", "1"});
   if (disks_only) p.push_back({"bucket", "no"});
@@ -150,6 +157,10 @@ void declare_question(flags& f, pattern_flags& p) {
   f.add("extract", p.extract,
         "create a field from each named group in this regular expression, such as 'took "
         "(?P<ms>\\d+)ms', for use in -where and other flags (repeatable)");
+  f.add("format", p.format_name,
+        "read the fields and levels of all lines in this log format, such as postgresql, instead "
+        "of each stream's own format. Use none to turn formats off. `oklog formats` lists the "
+        "names");
   declare(f, p.list_file);
 }
 
@@ -229,6 +240,13 @@ std::optional<int> check(const flags& f, const pattern_flags& p, warning_level l
     return f.wrong("o",
                    f.has("top") ? "must be text, json, csv or raw" : "must be text, json or raw");
   }
+  for (const std::string output : {"text", "json", "csv", "raw"}) {
+    if (p.format_name != output || !f.has("o")) continue;
+    return f.wrong("format",
+                   "names a log format, such as postgresql. To choose the output format, "
+                   "use -o " +
+                       output);
+  }
   if (!parse_color(p.color)) return f.wrong("color", "must be auto, always or never");
   for (const std::string& t : p.topics) {
     if (!valid_topic(t)) return f.wrong("topic", "invalid topic name \"" + t + "\"");
@@ -290,6 +308,8 @@ std::string not_understood(const pattern_flags& p, const http::client_response& 
     unknown = "-where conditions on fields";
   if (!p.where.empty() && !r.header("X-Oklog-Where")) unknown = "-where";
   if (!p.extract.empty() && !r.header("X-Oklog-Extract")) unknown = "-extract";
+  if (!p.format_name.empty() && p.format_name != no_format && !r.header(format_header))
+    unknown = "-format";
   if (!p.search.empty() && !r.header(search_header))
     unknown = "-search with brackets, colons or OR, or with characters that JSON escapes";
   if (p.bare && !r.header(bare_header)) unknown = "-bare";

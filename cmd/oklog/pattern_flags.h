@@ -27,6 +27,7 @@ struct pattern_flags {
   std::vector<std::string> where;
   std::vector<std::string> search;  // after apply_search(): what the others cannot say
   std::vector<std::string> extract;
+  std::string format_name;  // -format
   list_flags list_file;
   std::string output = "text";
   std::string color = "auto";
@@ -38,6 +39,8 @@ struct pattern_flags {
   bool names = false;  // -H
   bool bare = false;
   bool disks_only = false;
+  bool format_fields = false;  // If true, the node sends the fields that log formats provide.
+  format_set known_formats;    // This includes the formats in the files of -formats.
   // Set for a table with -bare: the node fills these cells, since only it sees the whole text.
   std::string cells;
   std::shared_ptr<const entry_list> list;  // set by read_list()
@@ -53,6 +56,8 @@ struct pattern_flags {
   result<where_clause> conditions() const;
   // REQUIRES: the flags passed check().
   extraction extracted() const;
+  // A name that only the node knows selects no format.
+  format_choice formats() const;
   // For the URL.
   void append_to(std::vector<http::parameter>& p) const;
   // The same, with -search as it was typed.

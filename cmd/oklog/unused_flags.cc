@@ -32,11 +32,12 @@ constexpr std::string_view agent_or_once = "agent,once";
 constexpr unused_rule unused_rules[] = {
     // These flags belong to other subcommands.
     {"alert pause,alert resume,alert remove,alert disallow,alert receivers remove",
-     "*,extract,for,only,repeat"},
-    {"alert list,alert show,alert test,alert receivers", "*,extract,json,for,only,repeat"},
+     "*,extract,format,for,only,repeat"},
+    {"alert list,alert show,alert test,alert receivers", "*,extract,format,json,for,only,repeat"},
     {"alert allow", "list-column,list-exact"},
-    {"standing pause,standing resume,standing remove", "*,extract,list,list-column,list-exact"},
-    {"standing list,standing show", "*,extract,list,list-column,list-exact,json"},
+    {"standing pause,standing resume,standing remove",
+     "*,extract,format,list,list-column,list-exact"},
+    {"standing list,standing show", "*,extract,format,list,list-column,list-exact,json"},
     {"agents list,agents forget", "*,json,tag,host"},
     {"agents inputs,agents show,agents history", "*,json"},
     {"agents apply", "*,json,tag,host,wait,yes,percent"},

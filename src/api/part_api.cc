@@ -118,7 +118,7 @@ result<> read_shapes(const std::vector<http::parameter>& form, part_ask& what) {
       std::ranges::any_of(sought, too_long)) {
     return fail(errc::invalid, "'sought' or 'known' is too large");
   }
-  what.by = std::make_shared<const grouping>(grouping::by_shapes());
+  what.by = std::make_shared<const grouping>(grouping::by_shapes(what.q.extracted.formats()));
   if (sought.empty()) return {};
   what.q.sought = std::make_shared<const sought_shapes>(std::move(sought), std::move(known));
   return {};
@@ -137,7 +137,7 @@ result<> read_series(const std::vector<http::parameter>& form, const series_pars
                      part_ask& what) {
   const auto given = std::ranges::find(form, "series", &http::parameter::name);
   if (given == form.end()) return {};
-  auto series = parse(given->value);
+  auto series = parse(given->value, what.q.extracted.formats());
   if (!series) return with_context("parsing 'series'", series.error());
   const bool other_counts = what.by || (what.sums && what.sums->calc);
   if (other_counts)
@@ -154,7 +154,7 @@ result<> read_table(const std::vector<http::parameter>& form, const table_parser
   const bool other_counts = what.by || what.table || (what.sums && what.sums->calc);
   if (other_counts)
     return fail(errc::invalid, "'table' cannot be combined with other aggregations");
-  what.table = parse(given->value);
+  what.table = parse(given->value, what.q.extracted.formats());
   return {};
 }
 

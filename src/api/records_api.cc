@@ -121,8 +121,11 @@ constexpr call_terms records_terms{.bytes_max = hours_bytes_max,
                                    .feature = "/store/records"};
 
 // If a response lacks one of these headers, the node ignored the matching parameter (rule K32).
-constexpr std::array<std::pair<std::string_view, std::string_view>, 3> echoed_parameters{
-    {{"search", search_header}, {"list", list_header}, {"extract", "X-Oklog-Extract"}}};
+constexpr std::array<std::pair<std::string_view, std::string_view>, 4> echoed_parameters{
+    {{"search", search_header},
+     {format_parameter, format_header},
+     {"list", list_header},
+     {"extract", "X-Oklog-Extract"}}};
 
 env::awaitable<result<records_answer>> ask_for_records(http::client by, std::string url,
                                                        std::vector<http::parameter> form) {

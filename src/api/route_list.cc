@@ -10,39 +10,40 @@ using enum http::scope;
 using enum answered_by;
 
 constexpr std::string_view query_parameters =
-    "from to bucket search case q regex i invert and not list topic where extract order limit "
-    "before after context format fields labels bare count summary continuation";
+    "from to bucket search case q regex i invert and not list topic where extract log_format "
+    "order limit before after context format fields format_fields labels bare count summary "
+    "continuation";
 constexpr std::string_view stream_parameters =
-    "from bucket search case q regex i invert and not list topic where extract labels bare format "
-    "fields summary continuation window";
+    "from bucket search case q regex i invert and not list topic where extract log_format labels "
+    "bare format fields format_fields summary continuation window";
 constexpr route_entry for_searches[] = {
     {get, "/store/query", read, stores, query_parameters, "Returns the matching lines."},
     {get, "/store/stream", read, stores, stream_parameters,
      "Streams matching lines as they arrive."},
     {get, "/store/histogram", read, stores,
-     "from to bucket search case q regex i invert and not list topic where extract buckets every "
-     "zone by limit progress summary",
+     "from to bucket search case q regex i invert and not list topic where extract log_format "
+     "buckets every zone by limit progress summary",
      "Counts matching lines over time."},
     {get, "/store/fields", read, stores,
-     "from to bucket search case q regex i invert and not list topic where extract name by limit "
-     "sample progress",
+     "from to bucket search case q regex i invert and not list topic where extract log_format "
+     "name by limit sample progress",
      "Lists the fields of matching lines, or counts how often each value of one field occurs."},
     {get, "/store/calc", read, stores,
-     "from to bucket search case q regex i invert and not list topic where extract calc by every "
-     "zone buckets limit progress summary",
+     "from to bucket search case q regex i invert and not list topic where extract log_format "
+     "calc by every zone buckets limit progress summary",
      "Calculates sums, averages, percentiles and other statistics from the fields of matching "
      "lines."},
     {get, "/store/patterns", read, stores,
-     "from to bucket search case q regex i invert and not list topic where extract sort new_since "
-     "buckets limit progress summary",
+     "from to bucket search case q regex i invert and not list topic where extract log_format "
+     "sort new_since buckets limit progress summary",
      "Groups matching lines by pattern. It can also return only the new patterns."},
     {get, "/store/changes", read, stores,
-     "from to bucket search case q regex i invert and not topic where extract list against "
-     "progress",
+     "from to bucket search case q regex i invert and not topic where extract log_format list "
+     "against progress",
      "Returns a ranked list of [unusual changes](../changes.md) in the logs."},
     {get, "/store/sightings", read, stores,
-     "from to bucket search case q regex i invert and not list topic where extract progress "
-     "summary",
+     "from to bucket search case q regex i invert and not list topic where extract log_format "
+     "progress summary",
      "Reports which entries of a list occur in the logs, with their counts, first and last times, "
      "and hosts."},
     {put, "/store/lists/*", read, every_node, "for",
@@ -62,7 +63,8 @@ constexpr route_entry for_searches[] = {
      "search case q regex i invert and not topic where extract",
      "Parses a search, and returns its terms, the equivalent query parameters and any warnings."},
     {get, "/store/why", read, stores,
-     "from to search case q regex i invert and not list topic where extract quick older",
+     "from to search case q regex i invert and not list topic where extract log_format quick "
+     "older",
      "Explains why a query found nothing, and suggests corrections."},
     {get, "/store/hours", read, stores, "from to",
      "Returns a digest for each hour of data, so that a program can reread only the hours that "
@@ -266,10 +268,12 @@ constexpr route_entry for_operators[] = {
      "Lists the drop rules and how much each has dropped. With `entries=1`, an admin also gets the "
      "entries of their lists."},
     {get, "/-/drop/plan", read, stores,
-     "name topic search case q regex i invert and not where extract list keep by above",
+     "name topic search case q regex i invert and not where extract log_format list keep by "
+     "above",
      "Estimates how much a drop rule would have dropped during the last hour. It changes nothing."},
     {put | del, "/-/drop", admin, stores,
-     "name topic search case q regex i invert and not where extract list keep by above anyway",
+     "name topic search case q regex i invert and not where extract log_format list keep by "
+     "above anyway",
      "Adds, replaces or removes a drop rule, as `oklog drop` does."},
     {get, "/-/hold", admin, stores, "",
      "Shows whether a restored cluster is on hold, what retention will delete when it is resumed, "

@@ -176,7 +176,7 @@ result<> read_new_since(std::string_view since, wall_time now, query& q, pattern
 result<count_ask> read_patterns(const request& r, wall_time now, query& q) {
   count_ask how;
   how.progress = r.param("progress") == "1";
-  how.asked.fields = std::make_shared<const grouping>(grouping::by_shapes());
+  how.asked.fields = std::make_shared<const grouping>(grouping::by_shapes(q.extracted.formats()));
   how.values_max = values_shown(q, patterns_shown_usually);
   const auto order = parse_pattern_order(r.param("sort").value_or("rare"));
   if (!order) return with_context("parsing 'sort'", order.error());

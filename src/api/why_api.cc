@@ -76,10 +76,11 @@ result<parameters> read_failed_question(const http::request& r, wall_time now) {
 }
 
 env::awaitable<result<>> handle_why(env::environment env, const http::router& routes,
-                                    const http::request& r, http::responder& out) {
+                                    const format_set& formats, const http::request& r,
+                                    http::responder& out) {
   CO_TRY_LET(const parameters asked, read_failed_question(r, env.clock.now()));
   const boot_time begun = env.clock.boot();
-  no_match_inquiry inquiry(asked);
+  no_match_inquiry inquiry(asked, formats);
   std::optional<line_probe> probe;
   result<http::held_response> response = http::held_response();
   const auto think = [&] {
@@ -102,8 +103,9 @@ env::awaitable<result<>> handle_why(env::environment env, const http::router& ro
 
 }  // namespace
 
-void add_why_route(http::router& routes, env::environment env) {
-  add_route(routes, http::method::get, "/store/why", handle_why, env, std::cref(routes));
+void add_why_route(http::router& routes, env::environment env, const format_set& formats) {
+  add_route(routes, http::method::get, "/store/why", handle_why, env, std::cref(routes),
+            std::cref(formats));
 }
 
 }  // namespace oklog::api

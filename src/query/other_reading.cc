@@ -52,7 +52,10 @@ std::string wider_condition(const field_condition& c) {
   }
   const std::string label = grammar::spell_name("label." + c.name().name()) + "=" +
                             grammar::in_search_quotes(*c.only_value());
-  return search_for_any({label, search_for_run(c.words())});
+  wide_searches any{label, search_for_run(c.words())};
+  // A format's value, such as a duration with its unit, need not appear in the line.
+  if (c.name().may_have_format()) any.push_back("label." + std::string(format_label) + "=*");
+  return search_for_any(any);
 }
 
 std::string wider_term(const search_term& term, const query& q) {
@@ -98,7 +101,8 @@ std::uint32_t oldest_rules_for(const query& q) {
       oldest = std::max(oldest, inferred_service_rules);
     // Since version 6, a pattern also selects the entries that have its message on a later line.
     if (c != nullptr && c->name().is_pattern()) oldest = std::max(oldest, 6U);
-    if (c == nullptr || !c->name().asks_text() || c->name().is_computed()) return;
+    if (c == nullptr || !c->name().asks_text()) return;
+    if (c->name().is_pattern() || c->name().extracted() != nullptr) return;
     oldest = std::max(oldest, oldest_rules_for(c->name().name()));
   };
   for (std::size_t i = 0; i < q.where.size(); ++i) add(&q.where[i]);
@@ -129,6 +133,7 @@ result<query> for_any_reading(const query& q) {
   wide.labels = q.needs_labels();
   wide.limit = no_limit;
   wide.list = nullptr;
+  wide.format_name.clear();
   TRY_LET(wide.where, where_clause::make(kept, q.ignore_case, q.extracted));
   // If the search exceeds the limits, it is omitted, which only makes the query broader.
   const std::string text = in_one_group(searches, " ");

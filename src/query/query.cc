@@ -285,6 +285,7 @@ result<query> read_query(const parameters& params, wall_time now, list_ptr list,
   q.invert = flag(params, "invert");
   q.count_only = flag(params, "count");
   q.labels = flag(params, "labels");
+  q.format_fields = flag(params, "format_fields");
   q.bare = flag(params, "bare");
   q.without_audit = first_of(params, "audit") == "no";
   q.disks_only = first_of(params, "bucket") && !flag(params, "bucket");
@@ -324,7 +325,9 @@ bool query::lacks_format() const {
 result<> bind_formats(query& q, const format_set& formats) {
   const format_choice& before = q.extracted.formats();
   if (q.format_name.empty()) {
-    if (std::ranges::equal(before.known().custom(), formats.custom())) return {};
+    const bool is_same = before.known().has_builtin() == formats.has_builtin() &&
+                         std::ranges::equal(before.known().custom(), formats.custom());
+    if (is_same) return {};
   } else {
     if (q.format_name == no_format) return {};
     TRY_LET(const format_ptr named, formats.require(q.format_name));
@@ -345,12 +348,7 @@ result<query> parse_query_like(const query& original, const parameters& params, 
   TRY_LET(query q, parse_query(params, wall_time(), std::move(list)));
   const format_choice& choice = original.extracted.formats();
   const format_ptr& forced = choice.forced_format();
-  if (!forced || is_builtin_format(forced->name())) {
-    TRY(bind_formats(q, choice.known()));
-  } else {
-    TRY_LET(const format_set only, format_set::make({forced}));
-    TRY(bind_formats(q, only));
-  }
+  TRY(bind_formats(q, forced ? format_set::only({forced}) : choice.known()));
   return q;
 }
 

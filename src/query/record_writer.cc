@@ -1,6 +1,7 @@
 #include "oklog/query/record_writer.h"
 
 #include <cstdio>
+#include <utility>
 
 #include "oklog/query/added_fields.h"
 #include "oklog/query/json_line.h"
@@ -50,6 +51,7 @@ record_writer::record_writer(const query& q)
   bare_ = q.bare;
   const bool json_fields = q.format == output_format::json && !q.fields.empty();
   if (q.format == output_format::csv || json_fields) cells_.emplace(q.fields, q.extracted);
+  if (q.format_fields) format_fields_ = q.extracted;
 }
 
 std::string record_writer::head() const {
@@ -124,6 +126,20 @@ const std::string& record_writer::labels_text(const labels_ptr& labels) {
   return labels_text_;
 }
 
+void record_writer::append_format_fields(std::string& out, const record_view& r) {
+  thread_local field_reader reader;
+  bool any = false;
+  for (const text_field& f :
+       reader.format_fields(r.text, origin_of(r).labels, format_fields_->formats())) {
+    if (format_fields_->find(f.name)) continue;
+    out += std::exchange(any, true) ? "," : ",\"format_fields\":{";
+    append_json_text(out, f.name);
+    out += ':';
+    append_json_text(out, f.value);
+  }
+  if (any) out += '}';
+}
+
 void record_writer::append_json(std::string& out, const record_view& r, std::string_view line,
                                 bool context) {
   if (r.id.ms() != time_ms_) {
@@ -136,6 +152,7 @@ void record_writer::append_json(std::string& out, const record_view& r, std::str
   append_json_text(out, r.topic);
   if (r.labels != nullptr) out.append(",\"labels\":").append(labels_text(*r.labels));
   if (cells_) append_json_fields(out, *cells_, r, line);
+  if (format_fields_) append_format_fields(out, r);
   out += ',';
   append_json_line(out, line);
   if (r.continuation) out.append(",\"continuation\":true");

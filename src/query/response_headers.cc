@@ -36,7 +36,7 @@ std::vector<std::pair<std::string, std::string>> echo_headers(const query& q) {
   if (q.labels) headers.emplace_back("X-Oklog-Labels", "true");
   if (q.has_search) headers.emplace_back(search_header, "1");
   if (q.list) headers.emplace_back(list_header, q.list->name());
-  if (!q.format_name.empty()) headers.emplace_back(format_header, percent_encode(q.format_name));
+  headers.emplace_back(format_header, q.format_name.empty() ? "*" : percent_encode(q.format_name));
   if (q.bare) headers.emplace_back(bare_header, "1");
   return headers;
 }

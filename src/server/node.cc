@@ -673,7 +673,7 @@ void process::impl::add_routes() {
   }
   if (storer_) {
     api::add_store_routes(routes_, queries_->clients, time_, lists_.get());
-    api::add_why_route(routes_, env_);
+    api::add_why_route(routes_, env_, queries_->local.formats());
     api::add_records_routes(routes_, queries_->clients, time_, lists_.get());
     api::add_part_routes(routes_, api::half::store, queries_->peers, time_,
                          feature_set::series_parser(), lists_.get(), feature_set::table_parser());

@@ -244,6 +244,7 @@ TEST_CASE("query: `and` and `not` repeat, reach other nodes, and are echoed (K32
   CHECK(understands(first_word(q, {}), q));
   CHECK_FALSE(understands(answer_summary{}, q));
   const auto echo = echo_headers(q);
-  REQUIRE(echo.size() == 1);
+  REQUIRE(echo.size() == 2);
+  CHECK(echo[1] == std::pair<std::string, std::string>("X-Oklog-Log-Format", "*"));
   CHECK(echo[0] == std::pair<std::string, std::string>("X-Oklog-Conditions", "3"));
 }

@@ -30,7 +30,9 @@ namespace {
 result<query> query_of(const query_options& o, const question& q, wall_time now) {
   parameters params;
   for (const http::parameter& p : parameters_of(o, q)) params.emplace_back(p.name, p.value);
-  return parse_query(params, now, o.pattern.list);
+  TRY_LET(query parsed, parse_query(params, now, o.pattern.list));
+  TRY(bind_formats(parsed, o.pattern.known_formats));
+  return parsed;
 }
 
 // The plan includes the plain scan even if there were no blocks to search.

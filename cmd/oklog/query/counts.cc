@@ -191,8 +191,9 @@ result<time_histogram> histogram_of(const query_options& o, const ulid& from, co
                           {std::make_shared<const grouping>(grouping::by_list(o.pattern.list))});
   }
   if (t.patterns) {
+    grouping by = grouping::by_shapes(o.pattern.formats());
     return time_histogram(histogram_axis::over(from, to, pattern_spans(o)),
-                          {std::make_shared<const grouping>(grouping::by_shapes())});
+                          {std::make_shared<const grouping>(std::move(by))});
   }
   if (const auto step = count_step::parse(t.every)) {
     TRY_LET(axis, histogram_axis::by_calendar(*step, *machine_zones(e)->local(), from, to));

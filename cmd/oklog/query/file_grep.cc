@@ -8,10 +8,12 @@
 #include "cmd/oklog/query/request.h"
 #include "cmd/oklog/query/sorted_segment.h"
 #include "oklog/base/line_ends.h"
+#include "oklog/base/text.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
 #include "oklog/grep/text_source.h"
 #include "oklog/query/csv_columns.h"
+#include "oklog/query/formats/format_recognizer.h"
 #include "oklog/query/search_filter.h"
 #include "oklog/query/terminal.h"
 
@@ -114,8 +116,10 @@ void search(const run_state& run, std::size_t file, searched_piece& p) {
     p.matches = run.task.match->count_in_lines(p.text);
     return;
   }
-  // Rows do not hold the names of their fields.
-  const bool by_words = run.words && p.labels->find(columns_label) == nullptr;
+  // Rows and the entries of a log format do not hold the names of their fields.
+  const auto has_format = [&p](const field_name* name) { return name->format_for(p.labels.get()); };
+  const bool by_words = run.words && p.labels->find(columns_label) == nullptr &&
+                        std::ranges::none_of(where.fields(), has_format);
   find_in_rows(by_words ? *run.words : *run.task.match, p);
   if (!where.empty()) {
     const where_clause::choice of_file = where.decide(p.labels.get());
@@ -141,6 +145,7 @@ class file_search {
       const named_file& f = run_.task.files[file_];
       awaits_header_ = f.is == named_file::kind::pipe;
       set_columns(awaits_header_ ? "" : columns_of_file(run_.env.fs, f.path));
+      if (run_.task.recognized) recognizer_.emplace(*run_.task.recognized, f.path);
       if (run_.task.joins_csv_rows && !awaits_header_) csv_ = csv_layout_of(f.path, columns_);
       auto opened = open_pieces(run_.env, run_.task.files[file_], run_.end);
       if (opened) {
@@ -189,6 +194,7 @@ class file_search {
       // A piece is cut at a line's end: one that is much shorter is all that an idle pipe had.
       const std::size_t size = (*piece)->text.size();
       const bool idle = (*piece)->file == nullptr && size < grep::piece_bytes / 2;
+      recognize_format_in(**piece);
       add_by_columns(std::move(**piece));
       if (idle) return;
     }
@@ -197,7 +203,21 @@ class file_search {
   void set_columns(std::string columns) {
     columns_ = std::move(columns);
     std::vector<label> all{{std::string(columns_label), columns_}};
+    if (recognizer_ && recognizer_->format())
+      all.push_back({std::string(format_label), recognizer_->format()->name()});
     labels_ = std::make_shared<const label_set>(std::move(all));
+  }
+
+  // Labels this piece and all later ones as soon as a line identifies the file's format.
+  void recognize_format_in(const grep::text_piece& piece) {
+    const auto is_open = [this] { return !recognizer_->format() && !recognizer_->is_finished(); };
+    if (!recognizer_ || !is_open()) return;
+    std::string buffer;
+    const auto text = piece.load(buffer);
+    if (!text) return;  // The search reports the error.
+    for (std::string_view rest = *text; !rest.empty() && is_open();)
+      recognizer_->add(take_until(rest, '\n'));
+    if (recognizer_->format()) set_columns(columns_);
   }
 
   // Each line `#Fields` holds up to the next one, so the piece is divided there.
@@ -281,6 +301,7 @@ class file_search {
   std::size_t file_;
   std::optional<grep::text_pieces> pieces_;
   std::string columns_;
+  std::optional<format_recognizer> recognizer_;
   labels_ptr labels_;
   std::optional<csv_layout> csv_;
   std::string open_rows_;

@@ -55,6 +55,7 @@ struct grep_task {
   piece_wants wants = piece_wants::lines;
   where_clause where = {};  // REQUIRES: only the text is asked; a file has no labels
   bool joins_csv_rows = true;
+  std::optional<format_set> recognized = {};  // If set, each file's format is sought among these.
 };
 
 // Prints a warning from grep_sink::warn() on standard error.

@@ -12,6 +12,7 @@
 #include "cmd/oklog/query/file_output.h"
 #include "cmd/oklog/query/list_in_files.h"
 #include "cmd/oklog/query/options.h"
+#include "cmd/oklog/query/query_formats.h"
 #include "cmd/oklog/query/request.h"
 #include "oklog/base/bytes.h"
 #include "oklog/query/calc_table.h"
@@ -90,6 +91,7 @@ env::awaitable<std::uint64_t> drop_all_but_last(env::environment e, std::uint64_
   while (first > 0 && found < wanted) {
     --first;
     grep_task one{{task.files[first]}, task.match, piece_wants::count, task.where};
+    one.recognized = task.recognized;
     match_counter counter;
     co_await grep_files(e, one, counter);
     found += counter.matches();
@@ -167,6 +169,7 @@ int run_query_files(env::real_world& world, const flags& f, const query_options&
         "text files have no topics or labels, so conditions can refer only to fields in the lines");
   }
   grep_task task;
+  if (o.pattern.format_name.empty() && reads_fields(o)) task.recognized = o.pattern.known_formats;
   task.where = std::move(*where);
   task.files = std::move(*files);
   task.match = std::make_shared<const matcher>(std::move(*m));

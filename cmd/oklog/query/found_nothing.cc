@@ -158,13 +158,15 @@ env::awaitable<probe_result> probe_files(env::environment e, const query_options
   std::vector<std::string> names = o.files;
   names.insert(names.end(), o.more_files.begin(), o.more_files.end());
   auto files = find_files(names);
-  const auto q = parse_query(probe.asked, e.clock.now());
-  if (!files || !q || q->where.asks_topics() || q->where.asks_labels_alone()) co_return found;
+  auto q = parse_query(probe.asked, e.clock.now());
+  if (!files || !q || !bind_formats(*q, o.pattern.known_formats)) co_return found;
+  if (q->where.asks_topics() || q->where.asks_labels_alone()) co_return found;
   const auto unreadable = [](const named_file& f) {
     return f.is != named_file::kind::plain || is_output(f);
   };
   found.searched_all = std::erase_if(*files, unreadable) == 0;
-  const grep_task task{std::move(*files), q->match, piece_wants::hits, q->where};
+  grep_task task{std::move(*files), q->match, piece_wants::hits, q->where};
+  if (q->format_name.empty()) task.recognized = o.pattern.known_formats;
   probe_sink sink(probe.lines_max, found);
   co_await grep_files(e, task, sink);
   co_return found;
@@ -201,7 +203,7 @@ env::awaitable<void> say_why_nothing(const char* verb, query_session& s) {
 
 env::awaitable<int> say_why_files_have_nothing(env::environment e, query_options o) {
   const boot_time begun = e.clock.boot();
-  no_match_inquiry inquiry(question_to_explain(o));
+  no_match_inquiry inquiry(question_to_explain(o), o.pattern.known_formats);
   for (auto probe = inquiry.next(); probe; probe = inquiry.next()) {
     probe_result found;
     if (e.clock.boot() - begun < probing_time_max) found = co_await probe_files(e, o, *probe);

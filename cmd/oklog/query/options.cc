@@ -48,6 +48,7 @@ void settle_table(query_options& o) {
   const bool text = output == "text" || o.table.csv;
   o.table.rows = text && !o.table.counts() && (o.table.csv || !o.table.fields.empty());
   if (o.table.rows) output = "json";
+  o.pattern.format_fields = output == "json" && (o.table.rows || !o.pattern.format_name.empty());
   if (o.table.csv && o.table.counts()) output = "text";
   if (!o.table.rows || !o.pattern.bare) return;
   o.pattern.cells = o.table.fields;
@@ -131,11 +132,7 @@ std::optional<int> check_calc(const flags& f, const query_options& o) {
 
 // REQUIRES: all other checks have passed.
 std::optional<int> check_extract_in_table(const flags& f, const query_options& o) {
-  std::vector<std::string> used = combined_fields(o.table.top + "," + o.table.by);
-  const auto use = [&](const auto& names) { used.insert(used.end(), names.begin(), names.end()); };
-  if (const auto calc = calculation::parse(o.table.functions())) use(calc->field_names());
-  if (const auto names = parse_cell_names(o.table.fields)) use(*names);
-  return check_extract(f, o.pattern, std::move(used));
+  return check_extract(f, o.pattern, o.table.field_names());
 }
 
 // Two flags of which only one may be given, or a flag with a value that the other excludes.
@@ -275,6 +272,14 @@ std::string table_flags::functions() const {
   return all;
 }
 
+std::vector<std::string> table_flags::field_names() const {
+  std::vector<std::string> used = combined_fields(top + "," + by);
+  const auto use = [&](const auto& names) { used.insert(used.end(), names.begin(), names.end()); };
+  if (const auto parsed = calculation::parse(functions())) use(parsed->field_names());
+  if (const auto names = parse_cell_names(fields)) use(*names);
+  return used;
+}
+
 bool query_options::reads_bucket() const {
   return std::ranges::any_of(files, bucket::is_bucket_url);
 }
@@ -303,6 +308,8 @@ void declare_files(flags& f, query_options& o) {
       "files", o.files,
       "search these files instead of a node: text, .gz or .zst files, - for standard input, a "
       "backup, a stopped node's data directory, or s3://BUCKET/PREFIX (repeatable, accepts globs)");
+  f.add("formats", o.format_files,
+        "when searching files, also use the custom log formats in this YAML file (repeatable)");
   o.bucket_access.declare(f);
   f.add_bytes("bucket.query-max", o.bucket_query_max,
               "stop after reading this many bytes from the bucket given by -files s3://...");

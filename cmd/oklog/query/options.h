@@ -35,6 +35,7 @@ struct table_flags {
     return !top.empty() || !every.empty() || !calc.empty() || sightings || patterns;
   }
   // Those of all -calc flags.
+  std::vector<std::string> field_names() const;  // Of -top, -by, -calc and -fields.
   std::string functions() const;
 };
 
@@ -56,6 +57,7 @@ struct query_options {
   std::optional<std::uint64_t> last;   // -n
   std::string order = "asc";
   std::vector<std::string> files;
+  std::vector<std::string> format_files;  // -formats
   std::vector<std::string> more_files;  // the bare arguments
   std::vector<std::string> words;       // the bare arguments that are search words
   bucket_flags bucket_access;           // for -files s3://...

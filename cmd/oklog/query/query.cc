@@ -17,6 +17,7 @@
 #include "cmd/oklog/query/last.h"
 #include "cmd/oklog/query/list_report.h"
 #include "cmd/oklog/query/previous.h"
+#include "cmd/oklog/query/query_formats.h"
 #include "cmd/oklog/typed_time.h"
 #include "cmd/oklog/unused_flags.h"
 #include "cmd/oklog/verbs.h"
@@ -154,6 +155,7 @@ int search_store(const flags& f, query_options o, const store_question& ask_stor
   o.typed = &f;
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   if (auto code = read_list(f, o.pattern, world.env().fs)) return *code;
+  if (auto code = check_formats_for_node(f, o)) return *code;
   if (auto code = read_range(f, o, world.env().clock.now())) return *code;
   hint_at_default_start(f, o, world.env().clock.now());
   command_caller self(world.env(), o.who);
@@ -196,6 +198,7 @@ int search_files(const flags& f, query_options o) {
   warn_of_unused_flags(f, "files");
   env::real_world world(make_stderr_logger(log_level::warn), file_threads);
   if (auto code = read_list(f, o.pattern, world.env().fs)) return *code;
+  if (auto code = read_formats_for_files(f, o, world.env().fs)) return *code;
   read_times(running_verb(), o, world.env().clock.now());
   const int code = run_query_files(world, f, o);
   if (code == exit_failed && !o.table.sightings) {

@@ -4,6 +4,7 @@
 
 #include "cmd/oklog/coverage_print.h"
 #include "cmd/oklog/local_node.h"
+#include "cmd/oklog/query/query_formats.h"
 #include "cmd/oklog/query/refusal.h"
 #include "cmd/oklog/query/stream_status.h"
 #include "oklog/base/text.h"
@@ -66,6 +67,7 @@ const char* unknown_pattern(const pattern_flags& p) {
   if (!p.topics.empty()) return "-topic";
   if (!p.where.empty()) return "-where";
   if (!p.extract.empty()) return "-extract";
+  if (!p.format_name.empty()) return "-format";
   if (p.names) return "-H";
   if (p.bare) return "-bare";
   return p.json() ? "-o json" : nullptr;
@@ -167,8 +169,10 @@ env::awaitable<std::optional<http::client_response>> ask(query_session& s,
   const bool by_go = is_go_answer(*answer);
   if (answer->status() == 200 || (by_go && answer->status() == 206)) {
     s.of_go = by_go;
-    const std::string unknown =
+    std::string unknown =
         by_go ? lacking_in_go(s.options) : not_understood(s.options.pattern, *answer);
+    if (unknown.empty() && !by_go && !answer->header(format_header))
+      unknown = co_await check_older_node_formats(s);
     if (!unknown.empty()) {
       (void)complain(unknown);
       co_return std::nullopt;

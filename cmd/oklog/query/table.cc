@@ -143,8 +143,15 @@ void record_table::add(std::string_view line, std::string& out) {
   record_view r{*id, topic, text};
   if (labels) r.labels = &labels;
   cell_row row = cells_.of(r);
-  for (std::size_t i = 0; filled_by_node_ && i < row.size(); ++i) {
-    row[i] = text_in(member_in(record, "fields"), cells_.names()[i]);
+  // Only the node knows the cluster's custom formats.
+  const json& of_format = member_in(record, "format_fields");
+  for (std::size_t i = 0; i < row.size(); ++i) {
+    const std::string& name = cells_.names()[i];
+    if (filled_by_node_) {
+      row[i] = text_in(member_in(record, "fields"), name);
+    } else if (of_format.contains(name) && name != "line" && name != "ulid") {
+      row[i] = text_in(of_format, name);
+    }
   }
   add_row(r, std::move(row), shown(id->ms()), out);
 }

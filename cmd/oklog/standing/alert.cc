@@ -642,7 +642,7 @@ int run_alert(const std::vector<std::string>& args) {
   if (auto code = check_words(o)) return *code;
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   const std::string what = o.words.front();
-  if (auto code = refuse_unless_adding(f, what, {"extract", "repeat"})) return *code;
+  if (auto code = refuse_unless_adding(f, what, {"extract", "format", "repeat"})) return *code;
   alert_control change{what, o.lasting, o.only};
   if (auto code = check_control(f, change)) return *code;
   std::optional<standing::alert_rule> rule;

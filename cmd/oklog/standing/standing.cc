@@ -288,7 +288,8 @@ int run_standing(const std::vector<std::string>& args) {
   if (auto code = check_actions(o)) return *code;
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   const std::string what = o.words.front();
-  if (auto code = refuse_unless_adding(f, what, {"extract", "list", "list-column", "list-exact"})) {
+  if (auto code = refuse_unless_adding(
+          f, what, {"extract", "format", "list", "list-column", "list-exact"})) {
     return *code;
   }
   std::optional<standing::transfer_rule> rule;

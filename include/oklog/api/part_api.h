@@ -125,10 +125,11 @@ class part_service {
 
 // Reads what series_question::text() has written. The question is null if only the node that asks
 // can find its samples.
-using series_parser =
-    std::function<result<std::shared_ptr<const series_question>>(std::string_view)>;
+using series_parser = std::function<result<std::shared_ptr<const series_question>>(
+    std::string_view, const format_choice&)>;
 // The same for a block_question. Null if this node does not know it.
-using table_parser = std::function<std::shared_ptr<const table_question>(std::string_view)>;
+using table_parser =
+    std::function<std::shared_ptr<const table_question>(std::string_view, const format_choice&)>;
 
 // The service, the clock and the lists outlive the router. Without `lists`, list= is refused.
 // half::ingest has /ingest/_stream, too.

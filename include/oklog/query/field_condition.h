@@ -67,7 +67,8 @@ class field_condition {
   field_condition& operator=(field_condition&&) noexcept;
 
   // Returns true if a line of this stream can match without containing words(), through a CSV
-  // column or the field's fallback value. Without the topic, the fallback is only approximated.
+  // column, a log format or the field's fallback value. Without the topic, the fallback is only
+  // approximated.
   bool may_hold_unwritten(const record_origin& origin) const;
   // Like holds(), but needs no topic. `unwritten` must be the exact result of may_hold_unwritten().
   truth holds_in_stream(field_reader& reader, const label_set* labels, bool unwritten,

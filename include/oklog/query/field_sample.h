@@ -22,6 +22,9 @@ inline constexpr std::size_t sampled_values_max = 1000;
 
 class field_sample {
  public:
+  explicit field_sample(const format_choice& formats = {})
+      : formats_(formats), level_("level", extraction().with_formats(formats)) {}
+
   // Adds the record's fields, and also its labels if they are known.
   void add(const record_view& r);
   std::uint64_t lines() const { return lines_; }
@@ -42,7 +45,8 @@ class field_sample {
   };
   void add(std::string_view name, std::string_view value, field_type type);
 
-  const field_name level_{"level"};
+  const format_choice formats_;
+  const field_name level_;
   field_reader reader_;
   bool omitted_ = false;  // If true, some names were omitted because of the limits.
   std::map<std::string, seen, std::less<>> names_;

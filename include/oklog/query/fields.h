@@ -1,7 +1,8 @@
 // Looks up the fields of a record, parsing its text on demand. The sources are, in order: the
-// stream's labels and topic, the text (CSV, JSON, key=value, access log or syslog), and any line
-// embedded in the text. The first source that has the name wins, except that labels which a line's
-// own fields may override ("yielding" labels, see pushed_labels.h) come last.
+// stream's labels and topic, its CSV columns, its log format, the text (JSON, key=value, access log
+// or syslog), and any line embedded in the text. The first source that has the name wins, except
+// that labels which a line's own fields may override ("yielding" labels, see pushed_labels.h) come
+// last.
 #pragma once
 
 #include <cstdint>
@@ -74,7 +75,8 @@ class field_name {
  public:
   // Accepts `host`, `text.host` (never the label), `label.host` (only the label) or `_stream.host`
   // (the label as Loki clients see it, in derived_labels.h). Dots select nested members. A name
-  // that is defined in `extracted` refers only to that field.
+  // that is defined in `extracted` refers only to that field. A log format provides only names
+  // without a prefix.
   explicit field_name(std::string_view name, const extraction& extracted = {});
 
   // Returns the name without a `text.`, `label.` or `_stream.` prefix.
@@ -92,7 +94,14 @@ class field_name {
   // Returns the inherited value, or nullopt if there is none or it needs a topic and none is given.
   std::optional<std::string_view> fallback(const record_origin& origin) const;
   // Returns true if the value is computed from the whole line, so no summary or column stores it.
-  bool is_computed() const { return is_pattern() || extracted_ != nullptr; }
+  bool is_computed() const { return is_pattern() || extracted_ != nullptr || has_forced_format_; }
+  // Returns the stream's log format if it can provide this field, or else null. Summaries, columns
+  // and filters know nothing of such a field, so each line must be read (rule L14).
+  const log_format* format_for(const label_set* labels) const;
+  // Returns true if format_for() can return a format for some stream.
+  bool may_have_format() const { return allows_format_ && formats_.may_have_field(name_); }
+  // Returns true if both names were made with the same choice of formats.
+  bool shares_formats_with(const field_name& other) const;
   bool asks_labels() const { return labels_; }
   bool asks_text() const { return text_; }
   // Returns null unless the query defines the field with `extract`.
@@ -115,6 +124,9 @@ class field_name {
   pattern_form pattern_;
   bool labels_ = true;
   bool text_ = true;
+  format_choice formats_;
+  bool allows_format_;
+  bool has_forced_format_;  // True if the query applies a format with this field to all streams.
   bool written_;
   byte_finder last_part_;
 };
@@ -172,8 +184,12 @@ class field_reader {
 
   // Returns all fields of the text, including `level` if it has one, but no labels. Each name
   // occurs once, except for array elements. `labels` are the stream's labels, which may name CSV
-  // columns, or null if they are unknown.
-  std::span<const text_field> all(std::string_view text, const label_set* labels = nullptr);
+  // columns and a log format, or null if they are unknown.
+  std::span<const text_field> all(std::string_view text, const label_set* labels = nullptr,
+                                  const format_choice& formats = {});
+  // Returns only the fields that the stream's log format provides, and that no label overrides.
+  std::span<const text_field> format_fields(std::string_view text, const label_set* labels,
+                                            const format_choice& formats);
 
   // Lists all field names of a line while parsing it only once.
   field_survey survey(std::string_view text);

@@ -50,7 +50,7 @@ class grouping {
                                const std::vector<std::string>& measured = {});
 
   // Groups lines by pattern and level, and keeps the start of each line as an example.
-  static grouping by_shapes();
+  static grouping by_shapes(const format_choice& formats = {});
 
   // Groups lines for sightings.h. A line's groups are its host, followed by the indexes of the list
   // entries that occur in the line, as varints.

@@ -52,6 +52,7 @@ struct probed_line {
   std::string topic;
   labels_ptr labels;
   std::string text;
+  format_choice formats = {};  // The inquiry sets this to the formats of the query.
 };
 
 // The result of a probe. It is empty if the probe failed.
@@ -70,7 +71,7 @@ class no_match_inquiry {
   // `asked` holds the parameters of a query that found nothing, with `search` as the user typed it.
   // With quick=1, speculative corrections are tested only against lines that were already fetched.
   // With older=1, a longer time range is tried if no correction has matches.
-  explicit no_match_inquiry(const parameters& asked);
+  explicit no_match_inquiry(const parameters& asked, const format_set& formats = {});
   ~no_match_inquiry();
 
   // Returns the next probe, or nullopt once answer() is ready. This function parses lines, so a

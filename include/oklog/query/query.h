@@ -76,6 +76,7 @@ struct query {
   bool bare = false;
   output_format format = output_format::text;
   std::vector<std::string> fields;  // the columns of csv (record_cells.h)
+  bool format_fields = false;       // format_fields=1: JSON has the fields of a line's log format
   bool for_spreadsheet = false;     // summary=false with csv: begins with a byte order mark
   output_order order = output_order::ascending;
   std::uint64_t limit = no_limit;  // at most so many matches, the first in order
@@ -95,7 +96,7 @@ struct query {
     return also.size() + without.size() + where.asking_text() + (list ? 1 : 0);
   }
   // Returns true if `format_name` is not a built-in format, and bind_formats() has not found it.
-  // Such a query can be validated, saved and sent to a node, but a scan refuses it.
+  // Such a query can be validated, saved and sent to a node, but it must not be run.
   bool lacks_format() const;
   bool wants_topic(std::string_view topic) const;
   bool asks_topics() const { return !topics.empty() || where.asks_topics(); }
@@ -155,7 +156,8 @@ result<ulid> parse_to(std::string_view text, wall_time now);
 // What an older node would have overlooked in the question, for the head of an answer (rule K32):
 // X-Oklog-Where, X-Oklog-Conditions and X-Oklog-Extract, how many were given, X-Oklog-Labels,
 // X-Oklog-Search, X-Oklog-List and X-Oklog-Bare.
-// The parameter for query::format_name, and its echo. The parameter `format` selects the output.
+// The parameter for query::format_name, and its echo, which is `*` if the name is empty. A node
+// that does not send the header knows no formats. The parameter `format` selects the output.
 inline constexpr std::string_view format_parameter = "log_format";
 inline constexpr std::string_view format_header = "X-Oklog-Log-Format";
 inline constexpr std::string_view bare_header = "X-Oklog-Bare";

@@ -7,7 +7,7 @@
 // where they are not known.
 // json: one object and LF: ulid, time, topic, labels (left out where they are not known), line (and
 // line_base64 where the text is not all UTF-8), and "continuation":true, "context":true where it is
-// one.
+// one. With format_fields=1, "format_fields" holds the fields that the line's log format provides.
 // raw: "line LF".
 // csv: a row of cells (record_cells.h), behind one that names them.
 // With bare=1 the line is without its added part; fields are still read from all of the text.
@@ -53,6 +53,7 @@ class record_writer final : public record_packer {
   void append(std::string& out, const record_view& r, bool context);
   void set_id(const ulid& id);
   void append_json(std::string& out, const record_view& r, std::string_view line, bool context);
+  void append_format_fields(std::string& out, const record_view& r);
   const std::string& labels_text(const labels_ptr& labels);
 
   output_format format_;
@@ -65,6 +66,7 @@ class record_writer final : public record_packer {
   std::uint64_t time_ms_;
   std::string time_text_;
   std::optional<record_cells> cells_;
+  std::optional<extraction> format_fields_;  // Set for format_fields=1.
   labels_ptr last_labels_;
   std::string labels_text_;  // of them
 };

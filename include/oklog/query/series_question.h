@@ -42,6 +42,7 @@ class series_sampler {
 struct stream_traits {
   std::string signature;   // Streams with equal signatures give equal samples for equal lines.
   bool has_level = false;  // If true, the labels set the level of all lines.
+  bool needs_text = false;  // If true, the stream's log format may set a line's level.
 };
 
 // Immutable and thread-safe.

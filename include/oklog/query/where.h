@@ -59,6 +59,8 @@ class where_clause {
   bool asks_labels_alone() const { return asks_labels_alone_; }
   // Returns true if the conditions test more than the topic, so only part of a block may match.
   bool asks_records() const { return asks_labels_ || asks_text_; }
+  // Returns the fields of all conditions, including those in the search.
+  std::vector<const field_name*> fields() const;
   // Returns true if all conditions on the topic hold.
   bool wants_topic(std::string_view topic) const;
 

@@ -80,9 +80,9 @@ result<case_path> case_path_of(const http::request& r) {
 }
 
 bool chooses_case_lines(std::string_view parameter) {
-  constexpr std::array known{"from",    "to",     "bucket", "search", "case",    "q",
-                             "regex",   "i",      "invert", "and",    "not",     "topic",
-                             "extract", "before", "after",  "where",  "context", "list"};
+  constexpr std::array known{
+      "from", "to",    "bucket",  "search", "case",  "q",     "regex",   "i",    "invert",    "and",
+      "not",  "topic", "extract", "before", "after", "where", "context", "list", "log_format"};
   return std::find(known.begin(), known.end(), parameter) != known.end();
 }
 

@@ -247,7 +247,7 @@ env::awaitable<void> client_queries::answer_fields(query q, std::uint64_t sample
   if (!pass) co_return;
   const auto matches = matches_.read(q, match_form(), pass->bytes());
   co_await matches->open();
-  field_sample fields;
+  field_sample fields(q.extracted.formats());
   const match_source::taker take = [&] {
     matches->take_records([&](const record_view& r) {
       fields.add(r);

@@ -14,7 +14,8 @@ result<query> first_line_query(const query& q, const std::string& condition) {
   for (std::size_t i = 0; i < q.where.size(); ++i) {
     if (q.where[i].name().is_topic()) params.emplace_back("where", q.where[i].text());
   }
-  TRY_LET(query first, parse_query(params, wall_time()));
+  if (!q.format_name.empty()) params.emplace_back(format_parameter, q.format_name);
+  TRY_LET(query first, parse_query_like(q, params));
   first.topics = q.topics;
   first.without_audit = q.without_audit;
   first.disks_only = true;

@@ -7,13 +7,18 @@
 namespace oklog {
 
 shaped_lines::source source_of(const record_origin& origin, std::string_view text,
-                               field_reader& reader) {
-  static const field_name level("level");
+                               field_reader& reader, const format_choice& formats) {
+  static const field_name level("level", extraction().with_formats(format_choice::forced(nullptr)));
   static const field_name service(service_name_label);
   shaped_lines::source source{origin, origin.topic, std::nullopt};
   const bool is_row = origin.labels != nullptr && origin.labels->find(columns_label) != nullptr;
   const field_values given = is_row ? reader.find(level, origin, text) : reader.find(level, origin);
   if (!given.values.empty()) source.level = level_of_word(given.values.front());
+  if (!source.level && !text.empty() && formats.has_field(origin.labels, level.name())) {
+    for (const text_field& field : reader.format_fields(text, origin.labels, formats)) {
+      if (field.name == level.name()) source.level = level_of_word(field.value);
+    }
+  }
   if (const field_values found = reader.find(service, origin, text); !found.values.empty()) {
     source.service = cut_value(found.values.front());
   }

@@ -69,7 +69,7 @@ void field_sample::add(const record_view& r) {
   for (const std::string_view level : reader_.find(level_, origin, r.text).values) {
     add(level_.name(), level, field_type::text);
   }
-  const std::span<const text_field> fields = reader_.all(r.text, labels);
+  const std::span<const text_field> fields = reader_.all(r.text, labels, formats_);
   if (labels != nullptr) {
     for (const label& l : labels->all()) {
       if (l.name == level_.name() || l.name == yielding_names_label) continue;

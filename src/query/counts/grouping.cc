@@ -70,8 +70,8 @@ result<grouping> grouping::make(const std::vector<std::string>& names, const ext
   return by;
 }
 
-grouping grouping::by_shapes() {
-  grouping by = *make({std::string(pattern_field), "level"});
+grouping grouping::by_shapes(const format_choice& formats) {
+  grouping by = *make({std::string(pattern_field), "level"}, extraction().with_formats(formats));
   by.by_shapes_ = true;
   by.of_text_.front().set_shape_form(pattern_form::whole);  // Stand-ins hold whole patterns.
   return by;
@@ -145,8 +145,9 @@ void group_reader::append_places(const record_origin& origin, std::string_view t
   constexpr std::size_t bytes_max = std::size_t{1} << 20;
   array_places places(text);
   for (const field_name& name : by_.asked_) {
-    const bool wanted = name.asks_text() && !name.is_computed() && groups_.size() < bytes_max &&
-                        fields_.find(name, origin).there != truth::yes;
+    const bool is_stated = name.asks_text() && !name.is_pattern() && name.extracted() == nullptr;
+    const bool wanted =
+        is_stated && groups_.size() < bytes_max && fields_.find(name, origin).there != truth::yes;
     append_values(groups_, wanted ? places.of(name.name()) : no_values);
   }
 }
@@ -175,9 +176,12 @@ std::string_view group_reader::stand_in(std::string_view text, const record_orig
   const record_origin from = columns ? origin : record_origin();
   std::uint32_t arrays = 0;
   for (std::size_t i = 0; i < by_.of_text_.size(); ++i) {
-    const bool by_labels = columns && !by_.asked_[i].is_pattern();
-    const field_name& name = by_labels ? by_.asked_[i] : by_.of_text_[i];
-    const auto values = name.asks_text() ? fields_.find(name, from, text).values : no_values;
+    const field_name& asked = by_.asked_[i];
+    const bool has_format = asked.format_for(origin.labels) != nullptr;
+    const field_name& name =
+        has_format || (columns && !asked.is_pattern()) ? asked : by_.of_text_[i];
+    const auto values =
+        name.asks_text() ? fields_.find(name, has_format ? origin : from, text).values : no_values;
     if (values.size() > 1) arrays |= 1U << i;
     append_values(groups_, values);
   }
@@ -223,8 +227,10 @@ std::span<const std::vector<std::string_view>> group_reader::split(std::string_v
 
 line_shape group_reader::read_shape(const record_origin& origin, std::string_view text) {
   std::optional<line_level> level = level_of_stream(origin);
-  if (!level && origin.labels != nullptr && has_column(*origin.labels, "level")) {
-    level = level_in(fields_.find(by_.asked_.back(), origin, text));
+  const field_name& asked = by_.asked_.back();
+  if (!level && (asked.format_for(origin.labels) != nullptr ||
+                 (origin.labels != nullptr && has_column(*origin.labels, "level")))) {
+    level = level_in(fields_.find(asked, origin, text));
   }
   line_shape shape = fields_.shape(text);
   shape.level = level.value_or(shape.level);

@@ -297,6 +297,7 @@ bool field_condition::words_in_any_case() const {
 
 bool field_condition::may_hold_unwritten(const record_origin& origin) const {
   if (origin.labels == nullptr || !name().asks_labels()) return false;
+  if (name().format_for(origin.labels) != nullptr) return true;
   if (!name().has_fallback(origin.labels)) return has_column(*origin.labels, name().name());
   const std::optional<std::string_view> service = name().fallback(origin);
   return !service || fits(*service) || p_->fits_former_service(origin);

@@ -20,6 +20,7 @@
 #include "query/fields/field_escapes.h"
 #include "query/fields/field_line.h"
 #include "query/fields/field_list.h"
+#include "query/fields/field_number.h"
 #include "query/fields/framework_lines.h"
 #include "query/fields/level_finder.h"
 #include "query/fields/line_fields.h"
@@ -107,6 +108,12 @@ bool is_quoted_level(std::string_view value) {
   return true;
 }
 
+// A label wins over a format's field. The topic and the service are never taken from a format.
+bool is_open_to_formats(std::string_view name, const label_set* labels) {
+  if (name == "topic" || name == service_name_label) return false;
+  return labels == nullptr || labels->find(name) == nullptr;
+}
+
 // Returns the line as it would have been stored without `sent_level_key`, if it has that key.
 std::optional<std::string> without_sent_level(std::string_view text) {
   static const byte_finder key(" " + std::string(sent_level_key) + "=");
@@ -126,9 +133,25 @@ field_name::field_name(std::string_view name, const extraction& extracted)
       pattern_(!extracted_ && name == pattern_field ? pattern_form::shown : pattern_form::none),
       labels_(!extracted_ && !topic_ && !is_pattern() && !name.starts_with(of_the_text)),
       text_(!topic_ && !derived_ && !name.starts_with(of_the_labels)),
+      formats_(extracted.formats()),
+      allows_format_(labels_ && text_ && is_open_to_formats(name_, nullptr)),
+      has_forced_format_(formats_.is_forced() && format_for(nullptr) != nullptr),
       written_(!is_computed() && !level_ && !is_head_field(without_wrappers(name_)) &&
                !may_be_escaped(last_part_of(name_))),
       last_part_(last_part_of(name_)) {}
+
+const log_format* field_name::format_for(const label_set* labels) const {
+  const log_format* const format = allows_format_ ? formats_.format_of(labels) : nullptr;
+  const bool provides = format != nullptr && format->has_field(name_);
+  return provides && is_open_to_formats(name_, labels) ? format : nullptr;
+}
+
+bool field_name::shares_formats_with(const field_name& other) const {
+  return formats_.is_forced() == other.formats_.is_forced() &&
+         formats_.forced_format() == other.formats_.forced_format() &&
+         formats_.known().has_builtin() == other.formats_.known().has_builtin() &&
+         std::ranges::equal(formats_.known().custom(), other.formats_.known().custom());
+}
 
 bool field_name::has_fallback(const label_set* labels) const {
   if (labels == nullptr || !labels_ || !text_ || level_) return false;
@@ -147,6 +170,8 @@ struct field_reader::buffers {
   field_line line;
   line_fields of_line{line, texts};
   field_columns columns;
+  format_entry entry;
+  std::vector<text_field> entry_fields;
   level_finder levels;
   std::vector<std::string_view> values;
   field_list fields;
@@ -328,6 +353,13 @@ field_values field_reader::find_in_text(const field_name& name, const record_ori
       return {truth::yes, b_->values};
     }
   }
+  const log_format* const format = name.format_for(origin.labels);
+  if (format != nullptr && format->read(text, b_->entry, name.name())) {
+    if (const std::string_view value = b_->entry.find(name.name()); !value.empty()) {
+      b_->values.push_back(name.is_level() ? as_level(value) : value);
+      return {truth::yes, b_->values};
+    }
+  }
   if (name.may_be_in(text)) {
     if (!parsed) b_->read(text);
     parsed = true;
@@ -351,7 +383,25 @@ bool field_reader::is_heading_of(const field_name& name, const record_origin& or
          b_->columns.is_heading(text) && find(name, origin).there == truth::unknown;
 }
 
-std::span<const text_field> field_reader::all(std::string_view text, const label_set* labels) {
+std::span<const text_field> field_reader::format_fields(std::string_view text,
+                                                        const label_set* labels,
+                                                        const format_choice& formats) {
+  const log_format* const format = formats.format_of(labels);
+  if (format == nullptr || !format->read(text, b_->entry)) return {};
+  static const field_name level(level_field);
+  b_->entry_fields.clear();
+  for (const auto& [name, value] : b_->entry.fields) {
+    const bool is_level = name == level_field;
+    if (!is_open_to_formats(name, labels)) continue;
+    if (is_level && find(level, {{}, labels}).there == truth::yes) continue;
+    b_->entry_fields.push_back({name, is_level ? as_level(value) : value,
+                                is_json_number(value) ? field_type::number : field_type::text});
+  }
+  return b_->entry_fields;
+}
+
+std::span<const text_field> field_reader::all(std::string_view text, const label_set* labels,
+                                              const format_choice& formats) {
   b_->read(text);
   const bool is_row = b_->columns.read(labels);
   const line_level l = b_->level(text, is_row);
@@ -361,6 +411,10 @@ std::span<const text_field> field_reader::all(std::string_view text, const label
     b_->fields.drop([](const text_field& f, std::size_t) {
       return f.name == level_field && is_quoted_level(f.value);
     });
+  }
+  for (const text_field& own : format_fields(text, labels, formats)) {
+    b_->fields.drop([&own](const text_field& f, std::size_t) { return f.name == own.name; });
+    b_->fields.add(own.name, own.value, own.type);
   }
   if (is_row) b_->columns.list(text, b_->texts, b_->fields);
   return b_->fields.all();

@@ -127,6 +127,15 @@ bool where_clause::asks_patterns() const {
                              [](const condition& c) { return c->name().is_pattern(); });
 }
 
+std::vector<const field_name*> where_clause::fields() const {
+  std::vector<const field_name*> all;
+  for (const condition& c : conditions_) all.push_back(&c->name());
+  for (std::size_t i = 0; search_ && i < search_->size(); ++i) {
+    if (const field_condition* const test = search_->condition(i)) all.push_back(&test->name());
+  }
+  return all;
+}
+
 bool where_clause::wants_topic(std::string_view topic) const {
   if (!asks_topics_) return true;
   if (search_ && search_->holds(search_->narrow({}, topic, 0)) == truth::no) return false;

@@ -20,7 +20,19 @@ std::string canonical_search(const std::string& search) {
   return parsed ? search_text(*parsed) : "";
 }
 
+field_name field_in(some_lines lines, const std::string& name) {
+  return field_name(name,
+                    lines.empty() ? extraction() : extraction().with_formats(lines[0].formats));
+}
+
+evidence::evidence(parameters scope, format_set formats)
+    : scope_(std::move(scope)), formats_(std::move(formats)), choice_(formats_) {
+  const auto named = std::ranges::find(scope_, format_parameter, &parameters::value_type::first);
+  if (named != scope_.end()) choice_ = format_choice::forced(formats_.find(named->second));
+}
+
 void evidence::take(probe_result found) {
+  for (probed_line& line : found.lines) line.formats = choice_;
   if (wanted_) made_.emplace_back(std::move(*wanted_), std::move(found));
   wanted_.reset();
 }
@@ -64,7 +76,8 @@ bool evidence::has_seen(const std::string& search, parameters beside) {
   for (const auto& p : scope_) {
     if (p.first != "from" && p.first != "to") beside.push_back(p);
   }
-  const auto q = parse_query(beside, wall_time());
+  auto q = parse_query(beside, wall_time());
+  if (q && !bind_formats(*q, formats_)) return false;
   for (; q && !known.seen && known.probes < made_.size(); ++known.probes) {
     known.seen = std::ranges::any_of(made_[known.probes].second.lines,
                                      [&q](const probed_line& l) { return matches_probed(*q, l); });

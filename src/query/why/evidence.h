@@ -11,7 +11,7 @@ namespace oklog::no_match {
 class evidence {
  public:
   // `scope` holds the parameters that all probes share, such as the time range.
-  explicit evidence(parameters scope) : scope_(std::move(scope)) {}
+  evidence(parameters scope, format_set formats);
 
   const std::optional<line_probe>& wanted() const { return wanted_; }
   void take(probe_result found);
@@ -39,11 +39,16 @@ class evidence {
   };
 
   parameters scope_;
+  format_set formats_;
+  format_choice choice_;
   const probe_result nothing_{};
   std::vector<std::pair<line_probe, probe_result>> made_;
   std::map<parameters, verdict> verdicts_;
   std::optional<line_probe> wanted_;
 };
+
+// Returns the field as the query that found these lines reads it.
+field_name field_in(some_lines lines, const std::string& name);
 
 // Returns "" if the search cannot be parsed.
 std::string canonical_search(const std::string& search);

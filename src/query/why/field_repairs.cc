@@ -11,7 +11,7 @@
 #include "oklog/record/pushed_labels.h"
 #include "query/fields/quantity.h"
 #include "query/search/syntax.h"
-#include "query/why/repair.h"
+#include "query/why/evidence.h"
 
 namespace oklog::no_match {
 namespace {
@@ -77,7 +77,7 @@ std::multimap<nearness, std::string> names_near(const search_term& condition, so
     if (!line.topic.empty()) add("topic", line.topic);
     // A line with many fields, such as a settings dump, must leave room for other lines' names.
     const std::size_t its_limit = (names.size() + sampled_names_max) / 2;
-    for (const text_field& f : reader.all(line.text, line.labels.get())) {
+    for (const text_field& f : reader.all(line.text, line.labels.get(), line.formats)) {
       if (names.size() <= its_limit) add(f.name, f.value);
     }
     if (!line.labels) continue;
@@ -127,7 +127,7 @@ compared_values compare_values(const std::string& name, const condition_text& as
   const bool network = asked.op == "<<";
   const auto below = field_condition::make(network ? "x<<::/0" : "x<" + asked.value, false);
   const auto above = field_condition::make("x>=" + asked.value, false);
-  const field_name field(name);
+  const field_name field = field_in(lines, name);
   field_reader reader;
   compared_values out;
   for (const probed_line& line : lines) {

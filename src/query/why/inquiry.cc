@@ -148,13 +148,15 @@ no_match_answer repaired(reread_search search, const repairs_by_term& chosen) {
 
 class examiner {
  public:
-  explicit examiner(const parameters& asked)
+  examiner(const parameters& asked, const format_set& formats)
       : question_(asked),
         quick_(only_named(asked, {"quick"}) == parameters{{"quick", "1"}}),
         has_case_(may_differ_in_case(asked, quick_)),
         tries_older_(only_named(asked, {"older"}) == parameters{{"older", "1"}}),
         topics_(only_named(asked, {"topic"})),
-        known_(only_named(asked, {"from", "to", "topic", "extract", "i", "audit"})) {}
+        known_(
+            only_named(asked, {"from", "to", "topic", "extract", "i", "audit", format_parameter}),
+            formats) {}
 
   evidence& known() { return known_; }
 
@@ -358,8 +360,8 @@ class examiner {
 
 }  // namespace no_match
 
-no_match_inquiry::no_match_inquiry(const parameters& asked)
-    : examiner_(std::make_unique<no_match::examiner>(asked)) {}
+no_match_inquiry::no_match_inquiry(const parameters& asked, const format_set& formats)
+    : examiner_(std::make_unique<no_match::examiner>(asked, formats)) {}
 no_match_inquiry::~no_match_inquiry() = default;
 
 std::optional<line_probe> no_match_inquiry::next() {

@@ -22,11 +22,11 @@ constexpr std::size_t partial_bytes_min = 3;  // Shorter texts are part of too m
 // Returns the values of the field `name` in the newest lines in which it matches the regex.
 std::set<std::string> values_matching(evidence& known, const std::string& name,
                                       const std::string& regex) {
-  const field_name field(name);
   field_reader reader;
   std::set<std::string> all;
   const some_lines lines = regex.empty() ? known.lines_with(name).lines
                                          : known.sample(term_of_condition({name, "~", regex}));
+  const field_name field = field_in(lines, name);
   for (const probed_line& line : lines) {
     for (const auto value : reader.find(field, {line.topic, line.labels.get()}, line.text).values) {
       all.emplace(value);

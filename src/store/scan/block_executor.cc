@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/base/bytes.h"
+#include "oklog/base/hash.h"
 #include "store/scan/paths/shaped_block.h"
 #include "store/scan/scan_ids.h"
 
@@ -148,6 +149,12 @@ std::optional<std::string> block_executor::cache_key(const block_view& view) {
       put_text(query_key_, name);
       put_text(query_key_, value);
     }
+    // A custom format can change while its name stays the same.
+    const format_choice& formats = view.q.extracted.formats();
+    const format_ptr& forced = formats.forced_format();
+    query_key_ += formats.known().has_builtin() ? 'b' : 'c';
+    for (const format_ptr& format : forced ? std::span(&forced, 1) : formats.known().custom())
+      put_int(query_key_, xxh3_64(format->definition()));
   }
   std::string key;
   put_text(key, query_key_);

@@ -4,6 +4,7 @@
 #include <bit>
 #include <utility>
 
+#include "oklog/base/bytes.h"
 #include "oklog/query/csv_columns.h"
 #include "store/summary/summary_judge.h"
 
@@ -48,7 +49,20 @@ void label_classifier::report(query_profile& profile) {
 label_classifier::state::state(const scan_plan& of)
     : q(of.q),
       by(of.accepts(batch_kind::groups) ? of.empty.fields().get() : nullptr),
-      conditions(conditions_and_tests(q.where)) {}
+      conditions(conditions_and_tests(q.where)) {
+  if (of.empty.fields()) fields = of.empty.fields()->asked();
+  for (const field_name* const name : q.where.fields()) fields.push_back(*name);
+  if (of.empty.question().of_blocks)
+    fields.emplace_back("level", extraction().with_formats(q.extracted.formats()));
+}
+
+// Returns the stream's log format if it provides a field that the scan reads, or else null.
+const log_format* label_classifier::state::used_format(const label_set* labels) const {
+  for (const field_name& name : fields) {
+    if (const log_format* const format = name.format_for(labels)) return format;
+  }
+  return nullptr;
+}
 
 const stream_kind& label_classifier::state::evaluate(const stream_origin& origin) {
   const where_clause& where = q.where;
@@ -77,7 +91,8 @@ void label_classifier::state::describe(const stream_origin& origin, stream_kind&
   const std::string* const csv = of.by != nullptr ? of.by->find(columns_label) : nullptr;
   // Grouping by a label with very many values must not use unlimited memory.
   constexpr std::size_t kinds_max = 32'768;
-  kind.opaque = origin.several || csv != nullptr || kinds.size() >= kinds_max;
+  const log_format* const format = used_format(of.by);
+  kind.opaque = origin.several || csv != nullptr || format != nullptr || kinds.size() >= kinds_max;
   if (by != nullptr && !kind.opaque) {
     const record_origin shown{origin.topic, q.shows_labels() ? of.by : nullptr};
     group_bounds.push_back(0);
@@ -106,6 +121,8 @@ void label_classifier::state::describe(const stream_origin& origin, stream_kind&
   key.append(reinterpret_cast<const char*>(bits.data()), sizeof bits);
   for (const field_condition* const condition : conditions)
     key += condition != nullptr && condition->name().has_fallback(of.by) ? '1' : '0';
+  for (const field_name& name : fields) key += name.format_for(of.by) != nullptr ? '1' : '0';
+  put_text(key, format != nullptr ? std::string_view(format->name()) : std::string_view());
   if (csv != nullptr) key += *csv;
 }
 

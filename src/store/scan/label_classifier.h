@@ -48,11 +48,13 @@ class label_classifier {
     explicit state(const scan_plan& of);
     const stream_kind& evaluate(const stream_origin& origin);
     void describe(const stream_origin& origin, stream_kind& kind);
+    const log_format* used_format(const label_set* labels) const;
     void evaluate_lacking(stream_kind& kind);
 
     const query& q;
     const grouping* const by;
     const std::vector<const field_condition*> conditions;
+    std::vector<field_name> fields;  // These are all the fields that the scan reads.
     // The kinds of the dictionary's origins. Only the pages that the query uses are allocated.
     std::shared_ptr<const origin_dictionary> dictionary;
     std::vector<std::unique_ptr<std::array<const stream_kind*, 512>>> pages;

@@ -74,6 +74,8 @@ result<block_choice> stream_chooser::choose(const block_ref& ref, const block_co
   const bool asked = q_.where.asks_records();
   const bool needs_labels = asked || q_.shows_labels();
   block_choice choice;
+  const format_choice& formats = q_.extracted.formats();
+  choice.has_format_levels = formats.has_field(nullptr, "level");
   choice.runs.reserve(columns.runs.size());
   std::vector<bool> topics;
   for (const std::string& topic : columns.topics) topics.push_back(q_.wants_topic(topic));
@@ -92,6 +94,7 @@ result<block_choice> stream_chooser::choose(const block_ref& ref, const block_co
     const std::uint32_t number = numbers.get(run.topic, static_cast<std::int64_t>(run.stream), [&] {
       decided.push_back(decide(ref, columns, run));
       choice.has_csv_columns = choice.has_csv_columns || has_csv_columns(decided.back().by);
+      choice.has_format_levels |= formats.has_field(decided.back().by, "level");
       return static_cast<std::uint32_t>(decided.size() - 1);
     });
     return decided[number];

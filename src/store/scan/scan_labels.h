@@ -21,6 +21,7 @@ struct block_choice {
   bool any = false;              // At least one run is wanted.
   bool unlabelled = false;       // Some runs were skipped because their labels are unknown.
   bool has_csv_columns = false;  // The loaded labels of a wanted run define CSV columns.
+  bool has_format_levels = false;  // A log format may set levels that the query reads.
   labels_table labels;  // If labels are shown, the set that matched for each wanted stream.
 
   // `columns` must be the ones that were passed to stream_chooser::choose().

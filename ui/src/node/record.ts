@@ -13,6 +13,7 @@ export interface LogRecord {
   labels?: [string, string][]; // where it comes from; left out where the node does not know
   level?: string; // as the node reads it; left out if the line has none
   service?: string; // likewise
+  formatFields?: [string, string][]; // The fields that the line's log format provides, which only the node can read.
 }
 
 export const serviceField = "service_name";
@@ -20,7 +21,7 @@ export const isVersion = (field: string): boolean => /^((app|service)[._])?versi
 const noService = "unknown_service";
 
 // The node names each line's level and service, so that rows agree with the bars and with conditions on them.
-export const withLevel = { fields: `level,${serviceField}` };
+export const withLevel = { fields: `level,${serviceField}`, format_fields: "1" };
 
 // What the node says at the end of an answer about its completeness.
 export interface Coverage {
@@ -52,8 +53,9 @@ function readRecord(j: unknown): Parsed {
   if (typeof line !== "string") return { kind: "malformed" };
   const continuation = part(j, "continuation") === true;
   const record: LogRecord = { ulid: text(j, "ulid"), time: time(j, "time"), topic: text(j, "topic"), line, continuation };
-  if (isObject(part(j, "labels")))
-    record.labels = entries(j, "labels").filter((l): l is [string, string] => typeof l[1] === "string");
+  const pairs = (key: string) => entries(j, key).filter((pair): pair is [string, string] => typeof pair[1] === "string");
+  if (isObject(part(j, "labels"))) record.labels = pairs("labels");
+  if (isObject(part(j, "format_fields"))) record.formatFields = pairs("format_fields");
   const level = text(part(j, "fields"), "level");
   if (level) record.level = level;
   const service = text(part(j, "fields"), serviceField);

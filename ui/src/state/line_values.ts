@@ -1,4 +1,5 @@
-// Looks up a name in a line in the same order as a node does: level, service, topic, labels, and finally fields.
+// Looks up a name in a line in the same order as a node does: level, service, topic, labels, the fields of its log
+// format, and finally its other fields.
 
 import { serviceField } from "../node/record.ts";
 import type { Field } from "../text/field.ts";
@@ -10,7 +11,8 @@ import type { Line } from "./lines.ts";
 export function knownValue(line: Line, name: string): string | undefined {
   if (name === "topic") return line.topic;
   if (name === serviceField) return line.service;
-  return (name === "level" ? line.level : undefined) ?? line.labels?.find(([label]) => label === name)?.[1];
+  const valueIn = (pairs: Line["labels"]) => pairs?.find(([key]) => key === name)?.[1];
+  return (name === "level" ? line.level : undefined) ?? valueIn(line.labels) ?? valueIn(line.formatFields);
 }
 
 // Returns "" if the line has no value for `name`. Pass `fields` if the line's text has already been parsed.

@@ -17,7 +17,7 @@ struct shaped_lines {
   struct source {
     record_origin origin;
     std::string_view service;
-    std::optional<line_level> level;  // Set if labels or CSV columns determine the level.
+    std::optional<line_level> level;  // Set if labels, CSV columns or a format determine it.
   };
   struct line {
     ulid id;
@@ -43,7 +43,7 @@ struct shaped_lines {
 // Returns the source of a line, which is valid until the reader's next call. If `text` is empty,
 // returns the default source, which applies to the stream's lines that have no service field.
 shaped_lines::source source_of(const record_origin& origin, std::string_view text,
-                               field_reader& reader);
+                               field_reader& reader, const format_choice& formats = {});
 
 class block_table;
 
@@ -60,6 +60,14 @@ class block_question : public table_question, public std::enable_shared_from_thi
   }
 
   count_question as_count() const;
+  // Returns the log formats of the query that this table belongs to.
+  const format_choice& formats() const { return formats_; }
+
+ protected:
+  explicit block_question(format_choice formats = {}) : formats_(std::move(formats)) {}
+
+ private:
+  format_choice formats_;
 };
 
 // The histogram of a block table has one time bucket. unpack() can also add to a non-empty table.

@@ -27,6 +27,7 @@ block_set week_question::decided_by_text(const field_name& name, const block_set
   }
   block_set decided = columns;
   if (name.asks_labels()) keep_unlabelled_(name.name(), decided);
+  if (name.may_have_format()) keep_unlabelled_(std::string(format_label), decided);
   return decided;
 }
 

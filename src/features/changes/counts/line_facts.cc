@@ -173,7 +173,8 @@ fact_reader::role fact_reader::role_of(std::string_view name) {
   return names_http_status(name) ? role::status : role::value;
 }
 
-std::span<const line_fact> fact_reader::read(std::string_view text, const label_set* labels) {
+std::span<const line_fact> fact_reader::read(std::string_view text, const label_set* labels,
+                                             const format_choice& formats) {
   facts_.clear();
   has_method_ = has_status_ = false;
   if (roles_.size() > known_roles_max) {
@@ -181,7 +182,7 @@ std::span<const line_fact> fact_reader::read(std::string_view text, const label_
     roles_.clear();
   }
   const std::span<const label> all = labels != nullptr ? labels->all() : std::span<const label>();
-  const std::span<const text_field> fields = fields_.all(text, labels);
+  const std::span<const text_field> fields = fields_.all(text, labels, formats);
   for (const text_field& field : fields) {
     if (facts_.size() == line_facts_max) break;
     const bool hidden =

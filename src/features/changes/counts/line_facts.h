@@ -34,7 +34,8 @@ std::vector<line_fact> facts_of_labels(const label_set* labels);
 class fact_reader {
  public:
   // Returns the line's facts, excluding labels. The result is valid until the next call.
-  std::span<const line_fact> read(std::string_view text, const label_set* labels);
+  std::span<const line_fact> read(std::string_view text, const label_set* labels,
+                                  const format_choice& formats = {});
   // Returns true if the line that was last read has the method and status of an HTTP request.
   bool is_request() const { return has_method_ && has_status_; }
 

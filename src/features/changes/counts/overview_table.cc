@@ -17,11 +17,12 @@ constexpr std::size_t guessed_row_bytes = 256;
 using line_items = std::vector<service_table::item>;
 
 void sample_text(service_table& to, const std::optional<service_table::sample>& line,
-                 std::string_view text, const label_set* labels, const line_items& of_labels) {
+                 std::string_view text, const label_set* labels, const line_items& of_labels,
+                 const format_choice& formats) {
   thread_local fact_reader reader;
   thread_local line_items items;
   if (!line) return;
-  const std::span<const line_fact> facts = reader.read(text, labels);
+  const std::span<const line_fact> facts = reader.read(text, labels, formats);
   items.clear();
   // Labels are counted separately, so a sample keeps them only to attribute its durations to them.
   if (std::ranges::any_of(facts, is_duration, &line_fact::kind)) items = of_labels;
@@ -53,7 +54,7 @@ class block_census {
   template <class Find>
   void choose_tables(const Find& table_of);
   void count();
-  void add_sample(const picked_line& picked, std::string_view text);
+  void add_sample(const picked_line& picked, std::string_view text, const format_choice& formats);
 
  private:
   struct kind {
@@ -167,13 +168,14 @@ void block_census::count() {
   });
 }
 
-void block_census::add_sample(const picked_line& picked, std::string_view text) {
+void block_census::add_sample(const picked_line& picked, std::string_view text,
+                              const format_choice& formats) {
   const shaped_lines::line& line = block_.lines[picked.index];
   const kind& k = kinds_[kind_of_[picked.index]];
   service_table& table = *tables_[k.service];
   if (k.reports_unit) table.count_unit_event(text, grid_.span_of(line.id.ms()));
   sample_text(table, table.admit(line.id, k.number, picked.weight), text,
-              block_.sources[line.source].origin.labels, sources_[line.source].labels);
+              block_.sources[line.source].origin.labels, sources_[line.source].labels, formats);
 }
 
 }  // namespace
@@ -188,7 +190,7 @@ void overview_table::add_line(const counted_line& line) {
   thread_local field_reader reader;
   thread_local line_items labels;
   const record_view& r = line.record;
-  const shaped_lines::source source = source_of(origin_of(r), r.text, reader);
+  const shaped_lines::source source = source_of(origin_of(r), r.text, reader, asked_->formats());
   service_table& to = service(source.service);
   const line_shape shape = reader.shape(r.text);
   const line_level level = source.level.value_or(shape.level);
@@ -199,7 +201,8 @@ void overview_table::add_line(const counted_line& line) {
   to.count_shape(number, span, 1);
   to.count_labels(labels, span, 1, level >= line_level::error ? 1 : 0);
   if (may_be_unit_event(shape.text)) to.count_unit_event(r.text, span);
-  sample_text(to, to.admit(r.id, number, 1), r.text, source.origin.labels, labels);
+  sample_text(to, to.admit(r.id, number, 1), r.text, source.origin.labels, labels,
+              asked_->formats());
   note_growth(guessed_row_bytes);
 }
 
@@ -213,7 +216,8 @@ result<> overview_table::add_block(const shaped_lines& block) {
   }
   census.choose_tables([this](std::string_view name) { return &service(name); });
   census.count();
-  for (std::size_t i = 0; i < picked.size(); ++i) census.add_sample(picked[i], texts[i]);
+  for (std::size_t i = 0; i < picked.size(); ++i)
+    census.add_sample(picked[i], texts[i], asked_->formats());
   note_growth((picked.size() + block.shapes.size()) * guessed_row_bytes);
   return {};
 }

@@ -63,7 +63,7 @@ void probe_table::add_text(const ulid& id, const record_origin& origin, std::str
   lines_ += weight;
   last_ms_ = std::max(last_ms_, id.ms());
   std::vector<line_fact> all = facts_of_labels(origin.labels);
-  std::ranges::copy(facts.read(text, origin.labels), std::back_inserter(all));
+  std::ranges::copy(facts.read(text, origin.labels, asked_->formats()), std::back_inserter(all));
   probed_line line;
   for (const line_fact& fact : all) {
     const auto same = [&](const line_value& v) {

@@ -81,7 +81,8 @@ std::unique_ptr<block_table> probe_question::make_table() const {
       std::static_pointer_cast<const probe_question>(shared_from_this()));
 }
 
-std::shared_ptr<const block_question> parse_question(std::string_view text) {
+std::shared_ptr<const block_question> parse_question(std::string_view text,
+                                                     const format_choice& formats) {
   if (take_until(text, ',') != question_text({})) return nullptr;
   std::vector<std::uint64_t> n;
   for (const std::string_view part : split(text, ',')) {
@@ -89,12 +90,12 @@ std::shared_ptr<const block_question> parse_question(std::string_view text) {
     if (!number || *number > ulid::ms_max || (*number == 0 && n.size() >= 3)) return nullptr;
     n.push_back(*number);
   }
-  if (n.size() == 1) return std::make_shared<probe_question>(n[0]);
+  if (n.size() == 1) return std::make_shared<probe_question>(n[0], formats);
   if (n.size() != 9) return nullptr;
   const span_grid grid{n[3], n[1], n[2], n[4]};
   if (grid.last() - grid.first >= grid_spans_max) return nullptr;
-  return std::make_shared<overview_question>(grid,
-                                             sample_plan{{n[5], n[6]}, {n[7], n[8]}, n[0] != 0});
+  return std::make_shared<overview_question>(
+      grid, sample_plan{{n[5], n[6]}, {n[7], n[8]}, n[0] != 0}, formats);
 }
 
 }  // namespace oklog::changes

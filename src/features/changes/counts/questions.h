@@ -22,7 +22,8 @@ struct sample_plan {
 
 class overview_question final : public block_question {
  public:
-  overview_question(const span_grid& grid, const sample_plan& plan) : grid_(grid), plan_(plan) {}
+  overview_question(const span_grid& grid, const sample_plan& plan, format_choice formats = {})
+      : block_question(std::move(formats)), grid_(grid), plan_(plan) {}
 
   std::string text() const override;
   std::unique_ptr<block_table> make_table() const override;
@@ -40,8 +41,9 @@ class overview_question final : public block_question {
 
 class probe_question final : public block_question {
  public:
-  explicit probe_question(std::size_t lines_kept)
-      : lines_kept_(std::clamp<std::size_t>(lines_kept, 1, probe_lines_max)) {}
+  explicit probe_question(std::size_t lines_kept, format_choice formats = {})
+      : block_question(std::move(formats)),
+        lines_kept_(std::clamp<std::size_t>(lines_kept, 1, probe_lines_max)) {}
 
   std::string text() const override;
   std::unique_ptr<block_table> make_table() const override;
@@ -55,6 +57,7 @@ class probe_question final : public block_question {
 };
 
 // Parses the text() of either query type. Returns null if it is invalid or `count_rules` differs.
-std::shared_ptr<const block_question> parse_question(std::string_view text);
+std::shared_ptr<const block_question> parse_question(std::string_view text,
+                                                     const format_choice& formats = {});
 
 }  // namespace oklog::changes

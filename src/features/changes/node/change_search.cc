@@ -31,9 +31,10 @@ query counted_between(query q, std::uint64_t from_ms, std::uint64_t end_ms) {
 result<query> all_of_its_topics(const query& q) {
   parameters params = to_parameters(q);
   std::erase_if(params, [](const auto& p) {
-    return p.first != "topic" && p.first != "audit" && p.first != "bucket";
+    return p.first != "topic" && p.first != "audit" && p.first != "bucket" &&
+           p.first != format_parameter;
   });
-  TRY_LET(query all, parse_query(params, wall_time()));
+  TRY_LET(query all, parse_query_like(q, params));
   all.without_totals = q.without_totals;
   return all;
 }
@@ -45,7 +46,7 @@ result<query> query_of_probe(const query& q, const changes::probe& wanted) {
   if (!wanted.extract.empty() && std::ranges::count(q.extracted.patterns(), wanted.extract) == 0) {
     params.emplace_back("extract", wanted.extract);
   }
-  TRY_LET(query narrower, parse_query(params, wall_time(), q.list));
+  TRY_LET(query narrower, parse_query_like(q, params, q.list));
   narrower.without_totals = q.without_totals;
   return counted_between(std::move(narrower), wanted.from_ms, wanted.to_ms);
 }
@@ -140,7 +141,8 @@ env::awaitable<result<changes::overview>> change_search::survey(const query& of,
                                                                 changes::span_grid grid,
                                                                 changes::sample_plan plan,
                                                                 bool judged) {
-  count_question asked = std::make_shared<changes::overview_question>(grid, plan)->as_count();
+  count_question asked =
+      std::make_shared<changes::overview_question>(grid, plan, q_.extracted.formats())->as_count();
   query q = counted_between(of, grid.begin_ms(), grid.end_ms);
   CO_TRY_LET(time_histogram counts, co_await count(std::move(q), std::move(asked), judged, whole_));
   room_.keep();  // Keep the memory reserved for the overview, which replaces the table.
@@ -181,7 +183,9 @@ env::awaitable<result<std::vector<changes::probe_counts>>> change_search::look_a
       seen.emplace_back();
       continue;
     }
-    count_question asked = std::make_shared<changes::probe_question>(wanted.lines_kept)->as_count();
+    count_question asked =
+        std::make_shared<changes::probe_question>(wanted.lines_kept, q_.extracted.formats())
+            ->as_count();
     CO_TRY_LET(const time_histogram counts,
                co_await count(std::move(*q), std::move(asked), false, whole_));
     seen.push_back(counts.table_as<changes::probe_table>()->to_counts());

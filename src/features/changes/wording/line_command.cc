@@ -83,6 +83,7 @@ line_commands::line_commands(const parameters& typed, const query& asked)
       own_flags_ += pasted_flag(key, value);
     }
   }
+  if (!asked.format_name.empty()) own_flags_ += pasted_flag("format", asked.format_name);
   if (has_patterns && asked.regex) own_flags_ += " -regex";
   if (asked.ignore_case) own_flags_ += " -i";
   if (asked.invert) own_flags_ += " -invert";

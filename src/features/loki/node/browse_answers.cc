@@ -81,7 +81,8 @@ env::awaitable<result<std::string>> browse_answers::list_streams(
 
 env::awaitable<result<std::string>> browse_answers::detect_fields(
     const api::loki::fields_question& q, std::size_t memory) {
-  const auto compile = [&] { return compiled_logs::make(q.lines, env_.fs); };
+  const format_set formats = queries_.matches.formats();
+  const auto compile = [&] { return compiled_logs::make(q.lines, env_.fs, formats); };
   CO_TRY_LET(const compiled_logs compiled, co_await env::offload(env_.loop, compile));
   query newest = compiled.engine.asked;
   if (compiled.engine.exact && q.lines.lines.stages.empty()) {

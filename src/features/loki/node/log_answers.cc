@@ -33,7 +33,8 @@ env::awaitable<result<>> log_answers::answer_logs(const api::loki::log_question&
 env::awaitable<result<std::string>> log_answers::make_answer(const api::loki::log_question& q,
                                                              std::size_t memory) {
   const boot_time begun = env_.clock.boot();
-  const auto compile = [&] { return compiled_logs::make(q, env_.fs); };
+  const format_set formats = matches_.formats();
+  const auto compile = [&] { return compiled_logs::make(q, env_.fs, formats); };
   CO_TRY_LET(const compiled_logs compiled, co_await env::offload(env_.loop, compile));
   log_search search(env_.loop, matches_, q, compiled, memory);
   CO_TRY_LET(found_lines found, co_await search.run());
@@ -45,7 +46,8 @@ env::awaitable<result<std::string>> log_answers::make_answer(const api::loki::lo
 
 env::awaitable<result<>> log_answers::tail(const api::loki::tail_question& q,
                                            const http::request& upgrade, http::responder& out) {
-  const auto compile = [&] { return compiled_logs::make(q.history, env_.fs); };
+  const format_set formats = matches_.formats();
+  const auto compile = [&] { return compiled_logs::make(q.history, env_.fs, formats); };
   CO_TRY_LET(const compiled_logs compiled, co_await env::offload(env_.loop, compile));
   const std::string client = tail_client_of(upgrade);
   if (tails_[client] >= tails_of_client_max) {

@@ -28,11 +28,13 @@ logql::first_lines::options lines_wanted_by(const api::loki::log_question& q, st
 
 }  // namespace
 
-result<compiled_logs> compiled_logs::make(const api::loki::log_question& q, env::filesystem& fs) {
+result<compiled_logs> compiled_logs::make(const api::loki::log_question& q, env::filesystem& fs,
+                                          const format_set& formats) {
   logql::pipeline_options options;
   options.tenants = q.by.tenants;
   options.now_ns = q.by.now.time_since_epoch().count();
   options.zones = [&fs](std::string_view name) { return env::time_zones(fs).named(name); };
+  options.formats = format_choice(formats);
   TRY_LET(logql::pipeline stages, logql::pipeline::make(q.lines, options));
   TRY_LET(api::loki::engine_query engine, api::loki::to_engine_query(q.by, q.lines, q.range));
   return compiled_logs{std::move(stages), std::move(engine)};

@@ -22,7 +22,8 @@ inline constexpr std::size_t log_answer_bytes_least = std::size_t{16} << 20;
 // A log query that has been validated and compiled, so running it cannot cause a syntax error.
 struct compiled_logs {
   // Call this on the thread pool, because it may read time zones from `fs`.
-  static result<compiled_logs> make(const api::loki::log_question& q, env::filesystem& fs);
+  static result<compiled_logs> make(const api::loki::log_question& q, env::filesystem& fs,
+                                    const format_set& formats);
 
   logql::pipeline stages;
   api::loki::engine_query engine;

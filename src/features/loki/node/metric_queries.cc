@@ -37,7 +37,8 @@ class metric_queries::job {
   env::awaitable<result<std::string>> run(std::size_t memory) {
     begun_ = env_.clock.boot();
     const match_sources sources = owner_.matches_.as_one_query("loki-metric");
-    const auto make_plan = [this] { return plan(); };
+    const format_set formats = sources.formats();
+    const auto make_plan = [&] { return plan(formats); };
     CO_TRY(co_await env::offload(env_.loop, make_plan));
     for (range_count& one : ranges_) {
       CO_TRY(co_await count(sources, one, memory));
@@ -56,10 +57,10 @@ class metric_queries::job {
   };
 
   // Runs on the thread pool because it compiles regexes. Validates the query before reading data.
-  result<> plan() {
+  result<> plan(const format_set& formats) {
     TRY_LET(plan_, logql::metric_plan::make(q_.expression, q_.times));
     const logql::question_context context{q_.by.tenants, q_.by.now.time_since_epoch().count(),
-                                          q_.by.accepts_cut};
+                                          q_.by.accepts_cut, format_choice(formats)};
     env::time_zones zones(env_.fs);
     const logql::zone_finder find_zone = [&zones](std::string_view name) {
       return zones.named(name);
@@ -75,6 +76,7 @@ class metric_queries::job {
       TRY_LET(api::loki::engine_query lines,
               api::loki::to_engine_query(q_.by, question.range.lines, edges.front() - 1,
                                          edges.back() - 1));
+      TRY(bind_formats(lines.asked, formats));
       one.lines = std::move(lines.asked);
       one.lines->bare = true;
     }

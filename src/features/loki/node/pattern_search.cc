@@ -74,7 +74,8 @@ env::awaitable<result<>> pattern_search::count(query asked, histogram_axis axis)
 // Returns false if there was not enough memory for the table.
 env::awaitable<result<bool>> pattern_search::try_count(const query& asked, histogram_axis axis) {
   count_question by_shapes;
-  by_shapes.fields = std::make_shared<const grouping>(grouping::by_shapes());
+  by_shapes.fields =
+      std::make_shared<const grouping>(grouping::by_shapes(asked.extracted.formats()));
   counts_ = time_histogram(axis, room_.charged(std::move(by_shapes)));
   std::unique_ptr<match_source> matches;
   bool fits = true;

@@ -356,7 +356,7 @@ env::awaitable<result<>> alert_feed::follow_once() {
   q.from = ulid::lowest(static_cast<std::uint64_t>(from));
   q.from_given = true;
   for (const std::string& name : output::template_fields(evaluator_.rule().body_template)) {
-    template_fields_.try_emplace(name, name, q.extracted);
+    template_fields_.insert_or_assign(name, field_name(name, q.extracted));
   }
   q.labels = by_field_ || !template_fields_.empty();
   const api::late_request late = late_request_for(evaluator_.rule());

@@ -40,6 +40,11 @@ bool is_transfer_with_list(const document::title& of, std::string_view text) {
   return of.kind == "transfer" && !standing::list_of_job(text).empty();
 }
 
+bool names_log_format(std::string_view text) {
+  const auto asked = api::read_question(text_in(parse_json(text), "question"));
+  return asked && std::ranges::count(*asked, format_parameter, &parameters::value_type::first) > 0;
+}
+
 std::string newer_feature_of_job(std::string_view text) {
   const json job = parse_json(text);
   output::settings how;
@@ -101,6 +106,7 @@ bool understands_job(const cluster::member& m, const document::title& of, std::s
   if (!member_reads(m, cluster::receivers_format) && !newer_feature_of_job(text).empty()) {
     return false;
   }
+  if (!member_reads(m, cluster::log_formats_format) && names_log_format(text)) return false;
   if (!member_reads(m, cluster::documents_v2_format) && is_alert_on_shapes(of, text)) return false;
   return member_reads(m, cluster::search_format) || !is_misread_by_old_nodes(of, text);
 }

@@ -62,7 +62,8 @@ test_bits tests_needing_text(const search_filter& search, const search_state& kn
 }  // namespace
 
 bool needs_text(const field_name& name, const label_set* labels) {
-  return name.is_computed() || (name.asks_labels() && has_csv_columns(labels));
+  return name.is_computed() || name.format_for(labels) != nullptr ||
+         (name.asks_labels() && has_csv_columns(labels));
 }
 
 result<line_selection> line_selector::select(columnar_block& block, const block_ref& ref,

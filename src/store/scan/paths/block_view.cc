@@ -25,7 +25,8 @@ error search_stopped() {
 }
 
 std::optional<where_clause::condition_bits> chosen_runs::open_for_all() const {
-  if (choice.has_csv_columns || std::ranges::count(choice.runs, false) > 0) return std::nullopt;
+  if (choice.has_csv_columns || choice.has_format_levels) return std::nullopt;
+  if (std::ranges::count(choice.runs, false) > 0) return std::nullopt;
   const where_clause::condition_bits open = choice.asked.empty() ? 0 : choice.asked.front().open;
   const auto differs = [open](const auto& of) { return of.is != wanted::yes || of.open != open; };
   if (std::ranges::any_of(choice.asked, differs)) return std::nullopt;

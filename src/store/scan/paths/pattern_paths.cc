@@ -111,6 +111,7 @@ class column_patterns final : public access_path {
     TRY_LET(const chosen_runs* const all, view.runs());
     if (all->ids.topics.size() != 1) return decline(decline_reason::mixed_streams);
     if (all->choice.has_csv_columns) return decline(decline_reason::csv_columns);
+    if (all->choice.has_format_levels) return decline(decline_reason::needs_text);
     TRY_LET(encoded_, shapes_from_columns(view, selected->lines));
     if (!encoded_) return decline(decline_reason::needs_text);
     found_ =

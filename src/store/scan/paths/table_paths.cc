@@ -134,6 +134,7 @@ result<bool> shaped_block::skim_levels(std::string_view head) {
 result<maybe_declined> shaped_block::read_shapes() {
   if (!view_.ref().columnar) return maybe_declined(decline_reason::needs_text);
   if (runs_.choice.has_csv_columns) return maybe_declined(decline_reason::csv_columns);
+  if (runs_.choice.has_format_levels) return maybe_declined(decline_reason::needs_text);
   TRY_LET(columns::reader* const reader, view_.columns().block().open_fields());
   if (reader == nullptr) return maybe_declined(decline_reason::needs_text);
   column_field field;
@@ -184,6 +185,7 @@ result<maybe_declined> shaped_block::fill_from_columns(const line_selection& sel
 
 maybe_declined shaped_block::fill_from_rows(const row_batch& rows) {
   if (runs_.choice.has_csv_columns) return decline_reason::csv_columns;
+  if (runs_.choice.has_format_levels) return decline_reason::needs_text;
   const auto text_of = [&rows](std::size_t i) {
     return rows.text.substr(rows.rows[i].hit.begin, rows.rows[i].hit.size);
   };

@@ -8,7 +8,8 @@ std::optional<stream_class> stream_classes::of(std::string_view topic, const lab
   const auto [at, fresh] = known_.try_emplace(origin(topic, labels != nullptr ? *labels : nullptr));
   if (!fresh) return at->second;
   if (const auto traits = question_.traits_of({topic, at->first.second.get()})) {
-    at->second = stream_class{signatures_.add(traits->signature), traits->has_level};
+    at->second =
+        stream_class{signatures_.add(traits->signature), traits->has_level, traits->needs_text};
   }
   return at->second;
 }

@@ -16,7 +16,8 @@ namespace oklog {
 
 struct stream_class {
   std::uint32_t number = 0;
-  bool has_level = false;  // See stream_traits.
+  bool has_level = false;  // See stream_traits for these two members.
+  bool needs_text = false;
 };
 
 class stream_classes {

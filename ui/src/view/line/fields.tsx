@@ -23,7 +23,7 @@ const valueChars = 2000;
 
 interface Named extends Pick<Field, "name" | "value"> {
   asked: string; // The name to use for this field in a condition.
-  hidden: boolean; // True if a label with the same name shadows this field.
+  hidden: boolean; // True if a label or a format's field with the same name shadows this field.
   isAbove?: boolean; // True for a stack trace that is shown in its own box.
 }
 
@@ -133,12 +133,14 @@ function FieldCells({ name, value, asked, hidden, isAbove, stop }: Named & { sto
   );
 }
 
-// The topic and labels are listed first, because a label takes precedence over a field with the same name.
-function namesOf({ topic, labels = [] }: Line, fields: readonly Field[]): Named[] {
-  const known = new Set(["topic", ...labels.map(([name]) => name)]);
+// The topic, the labels and the format's fields are listed first, because they take precedence over a field with the same name.
+function namesOf({ topic, labels = [], formatFields = [] }: Line, fields: readonly Field[]): Named[] {
+  const known = new Set(["topic", ...[...labels, ...formatFields].map(([name]) => name)]);
+  const isRepeated = (f: Field) => formatFields.some(([name, value]) => name === f.name && value === f.value);
   return [
     { name: "topic", value: topic, asked: "topic", hidden: false },
     ...labels.map(([name, value]) => ({ name, value, asked: labelName(name), hidden: false })),
-    ...withWrapped(fields).map((f) => ({ name: f.name, value: f.value, asked: f.name, hidden: known.has(f.name) })),
+    ...formatFields.map(([name, value]) => ({ name, value, asked: name, hidden: false })),
+    ...withWrapped(fields).filter((f) => !isRepeated(f)).map((f) => ({ name: f.name, value: f.value, asked: f.name, hidden: known.has(f.name) })),
   ];
 }

@@ -62,6 +62,8 @@ class engine_question final : public series_question {
     stream_traits traits;
     const std::string_view level = reading_.level ? detected_level_of_stream(stream.labels) : "";
     traits.has_level = !level.empty();
+    traits.needs_text =
+        reading_.level && !traits.has_level && context_.formats.has_field(origin.labels, "level");
     put_text(traits.signature, level);
     traits.signature += stream.may_be_otlp ? 'o' : 'l';
     for (const auto* labels : {&stream.labels, &stream.metadata}) {
@@ -91,18 +93,19 @@ class engine_question final : public series_question {
 
 result<series_question_ptr> make_series_question(const sample_question& q, question_context context,
                                                  const zone_finder& zones) {
-  TRY_LET(sampler s, sampler::make(q, context.tenants, context.now_ns, zones));
+  TRY_LET(sampler s, sampler::make(q, context.tenants, context.now_ns, zones, context.formats));
   return series_question_ptr(std::make_shared<engine_question>(std::move(s), std::move(context)));
 }
 
-result<series_question_ptr> parse_series_question(std::string_view text) {
+result<series_question_ptr> parse_series_question(std::string_view text,
+                                                  const format_choice& formats) {
   std::string_view head = take_until(text, '\n');
   if (take_until(head, ',') != rules_text()) return series_question_ptr();
   const auto now_ns = parse_number<std::int64_t>(take_until(head, ','));
   if (!now_ns || (head != "0" && head != "1")) {
     return fail(errc::invalid, "the first line of the query must be RULES,NOW_NS,MAY_CUT");
   }
-  question_context context{.now_ns = *now_ns, .may_cut = head == "1"};
+  question_context context{.now_ns = *now_ns, .may_cut = head == "1", .formats = formats};
   for (std::string_view tenants = take_until(text, '\n'); !tenants.empty();) {
     context.tenants.emplace_back(take_until(tenants, '|'));
   }

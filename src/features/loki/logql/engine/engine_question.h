@@ -19,6 +19,7 @@ struct question_context {
   std::vector<std::string> tenants = {};  // See pipeline_options. No '|' or newlines are allowed.
   std::int64_t now_ns = 0;
   bool may_cut = false;
+  format_choice formats = {};
 };
 
 using series_question_ptr = std::shared_ptr<const series_question>;
@@ -28,6 +29,7 @@ result<series_question_ptr> make_series_question(const sample_question& q, quest
                                                  const zone_finder& zones = {});
 // Parses series_question::text(), or fails with errc::invalid. Returns null if the requesting node
 // must compute the samples, because its rules differ or a template needs its time zones.
-result<series_question_ptr> parse_series_question(std::string_view text);
+result<series_question_ptr> parse_series_question(std::string_view text,
+                                                  const format_choice& formats = {});
 
 }  // namespace oklog::logql

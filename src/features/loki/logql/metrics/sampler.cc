@@ -33,7 +33,8 @@ struct sampler::rules {
 };
 
 result<sampler> sampler::make(const sample_question& q, std::vector<std::string> tenants,
-                              std::int64_t now_ns, const zone_finder& zones) {
+                              std::int64_t now_ns, const zone_finder& zones,
+                              const format_choice& formats) {
   const sample_source source = source_of_samples(q.range);
   const label_grouping grouping = key_grouping(q);
   pipeline_options options;
@@ -43,6 +44,7 @@ result<sampler> sampler::make(const sample_question& q, std::vector<std::string>
   options.tenants = std::move(tenants);
   options.now_ns = now_ns;
   options.zones = zones;
+  options.formats = formats;
   TRY_LET(pipeline stages, pipeline::make(q.range.lines, options));
   options.zones = {};  // The zone finder may become invalid after this call.
 

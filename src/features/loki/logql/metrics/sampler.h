@@ -27,9 +27,11 @@ struct sample {
 
 class sampler {
  public:
-  // See pipeline_options for `tenants`, `now_ns` and `zones`. Fails if pipeline::make() fails.
+  // See pipeline_options for `tenants`, `now_ns`, `zones` and `formats`. Fails if pipeline::make()
+  // fails.
   static result<sampler> make(const sample_question& q, std::vector<std::string> tenants,
-                              std::int64_t now_ns, const zone_finder& zones = {});
+                              std::int64_t now_ns, const zone_finder& zones = {},
+                              const format_choice& formats = {});
 
   const sample_question& question() const;
   const pipeline& stages() const;

@@ -19,6 +19,7 @@ struct pipeline::steps {
   std::optional<std::vector<std::string>> shown;  // Sorted labels to return, or nullopt for all.
   bool expects_parser_errors = false;
   std::int64_t now_ns = 0;
+  format_choice formats;
 };
 
 }  // namespace oklog::logql

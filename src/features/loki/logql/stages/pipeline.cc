@@ -132,6 +132,7 @@ result<pipeline> pipeline::make(const log_query& q, const pipeline_options& opti
     made->needed.add_all();
   }
   made->now_ns = options.now_ns;
+  made->formats = options.formats;
   pipeline p;
   p.steps_ = std::move(made);
   return p;

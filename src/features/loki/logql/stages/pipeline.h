@@ -14,6 +14,7 @@
 #include "features/loki/logql/syntax/tree.h"
 #include "features/loki/logql/template/line_template.h"
 #include "oklog/base/result.h"
+#include "oklog/query/formats/format_set.h"
 #include "oklog/query/level.h"
 
 namespace oklog::logql {
@@ -45,6 +46,7 @@ struct pipeline_options {
   std::vector<std::string> tenants = {};
   std::int64_t now_ns = 0;  // Used by templates.
   zone_finder zones = {};   // Used by templates, and only during pipeline::make().
+  format_choice formats = {};  // A stream's log format may set the detected_level.
 };
 
 // Returns the detected_level of a stream that has a label such as `level`, or else an empty string.

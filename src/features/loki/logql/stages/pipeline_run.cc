@@ -21,6 +21,11 @@ struct pipeline_run::state {
     if (!stream->level.empty()) return stream->level;
     const std::string_view named = detected_level_of_metadata(metadata);
     if (!named.empty()) return named;
+    const log_format* const format = steps.formats.format_of(stream->source.get());
+    if (format != nullptr && format->has_field("level") && format->read(text, entry, "level") &&
+        entry.level != line_level::none) {
+      return detected_level_of(entry.level);
+    }
     return detected_level_of(known_level ? *known_level : levels.level(text));
   }
 
@@ -64,6 +69,7 @@ struct pipeline_run::state {
   stream_cache streams;
   added_fields added;
   field_reader levels;
+  format_entry entry;
   std::string bare;
   std::vector<line_label> listed;
 
