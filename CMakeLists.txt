@@ -76,6 +76,7 @@ oklog_cold(oklog_cases oklog_hold oklog_keep oklog_keep_node oklog_mcp oklog_sig
 if(NOT OKLOG_JOURNAL)
   target_compile_definitions(oklog_input PRIVATE OKLOG_WITHOUT_JOURNAL)
   set_source_files_properties(src/input/journal/journal_files.cc src/input/journal/journal_library.cc src/input/journal/journal_thread.cc
+                              src/input/journal/journal_lookup.cc
                               PROPERTIES HEADER_FILE_ONLY ON)
 endif()
 if(OKLOG_KAFKA)

@@ -22,6 +22,7 @@
 #include "oklog/input/file_pattern.h"
 #include "oklog/input/first_date.h"
 #include "oklog/input/journal.h"
+#include "oklog/input/journal_lookup.h"
 #include "oklog/input/topics.h"
 #include "oklog/query/terminal.h"
 
@@ -48,9 +49,6 @@ const std::vector<std::string> own_output = {"/proc/self/fd/1", "/proc/self/fd/2
 // These paths form one pattern, because a pattern that matches no file is reported as a problem,
 // and no system has all of these files.
 constexpr const char* system_files = "/var/log/{**/*.log,syslog,messages,secure,maillog,cron}";
-// Syslog daemons write copies of the journal's entries to these files.
-constexpr const char* copies_of_journal =
-    "/var/log/{syslog,messages,secure,maillog,cron,{auth,cron,daemon,kern,lpr,mail,ufw,user}.log}";
 
 // Logs a warning if this process cannot read the whole journal.
 bool can_read_whole_journal(env::environment env) {
@@ -153,7 +151,10 @@ class file_option final : public input_option {
     TRY(prepare_formats(env.fs, place));
     std::vector<input::file_rule> typed;
     if (system_ || !paths_.empty()) {
-      place.system_journal = system_ && can_read_whole_journal(env);
+      if (system_ && can_read_whole_journal(env)) {
+        place.system_journal = std::make_shared<input::system_journal>();
+      }
+      place.follows_typed_files = !paths_.empty();
       TRY_LET(typed, typed_rules(env.fs, place.system_journal));
       TRY(check_zone(typed.front(), *place.zones));
     } else if (!zone_.empty()) {
@@ -316,7 +317,8 @@ class file_option final : public input_option {
   }
 
   // -system has its own rule, so that -file can select files that -system excludes.
-  result<std::vector<input::file_rule>> typed_rules(env::filesystem& fs, bool with_journal) const {
+  result<std::vector<input::file_rule>> typed_rules(
+      env::filesystem& fs, const std::shared_ptr<input::system_journal>& journal) const {
     std::vector<input::file_rule> rules;
     if (!paths_.empty()) {
       TRY_LET(rules.emplace_back(), typed_rule(fs, paths_));
@@ -324,7 +326,8 @@ class file_option final : public input_option {
     if (system_) {
       TRY_LET(rules.emplace_back(), typed_rule(fs, {system_files}));
       rules.back().is_system = true;
-      if (with_journal) rules.back().exclude.emplace_back(copies_of_journal);
+      rules.back().journal = journal;
+      if (journal) rules.back().exclude.emplace_back(input::copies_of_journal);
     }
     return rules;
   }

@@ -11,6 +11,7 @@
 #include "oklog/input/amqp.h"
 #include "oklog/input/config.h"
 #include "oklog/input/journal.h"
+#include "oklog/input/journal_lookup.h"
 
 namespace oklog::cmd {
 
@@ -97,7 +98,11 @@ class journal_option final : public input_option {
   result<inputs> make(env::environment env, agent_place& agent) override {
     inputs out;
     if (!wanted() && !agent.system_journal) return out;
-    TRY_LET(const input::journal_rule like, typed_rule());
+    TRY_LET(const input::journal_rule like, typed_rule(agent));
+    if (agent.system_journal && units_.empty() && priority_.empty() && matches_.empty() &&
+        !this_boot_) {
+      *agent.system_journal = {input::make_journal_lookup(env.fs), like.start};
+    }
     std::vector<input::journal_rule> rules;
     for (const std::string& place : places_) {
       auto named = input::parse_journal_place(place);
@@ -121,8 +126,14 @@ class journal_option final : public input_option {
   }
 
  private:
-  result<input::journal_rule> typed_rule() const {
+  result<input::journal_rule> typed_rule(const agent_place& agent) const {
     input::journal_rule rule;
+    rule.format = agent.format;
+    // A pattern that was written for the lines of -file would not suit the output of all services.
+    const bool is_general = agent.multiline == "auto" || agent.multiline == input::no_multiline;
+    if (is_general || !agent.follows_typed_files) rule.multiline = agent.multiline;
+    if (rule.multiline.empty() && agent.system_journal) rule.multiline = "auto";
+    rule.multiline_is_flag = true;
     rule.units = units_;
     rule.matches = matches_;
     rule.fields = fields_;

@@ -27,7 +27,9 @@ struct agent_place {
   input::agent_inputs* inputs = nullptr;                // Set by an option that manages inputs.
   std::shared_ptr<env::time_zones> zones = {};          // This machine's time zones.
   std::vector<label> labels = {};                       // -label
-  bool system_journal = false;  // Set by the file option if -system includes the journal.
+  // The file option sets this if -system includes the journal, and the journal option fills it in.
+  std::shared_ptr<input::system_journal> system_journal = {};
+  bool follows_typed_files = false;        // True if -file is given.
   input::config_variables variables = {};  // The variables to expand in -config.
   // The agent's log formats, into which the file option loads -formats.
   std::shared_ptr<input::agent_formats> formats = std::make_shared<input::agent_formats>();

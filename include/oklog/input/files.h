@@ -18,6 +18,7 @@
 namespace oklog::input {
 
 class pod_table;
+struct system_journal;
 
 enum class file_start {
   automatic,  // Starts at the beginning, or at the end if the file is more than a day old.
@@ -50,6 +51,8 @@ struct file_rule {
   std::vector<std::string> pod_labels = {};   // Pod labels to add, together with `workload`.
   std::string format = {};  // A log format's name, "none", or empty to recognize the format.
   bool is_system = false;   // If true, `multiline` defaults to "auto", as it does for -system.
+  // Set if -system also reads the journal. Logs that only repeat the journal are then skipped.
+  std::shared_ptr<system_journal> journal = {};
   friend bool operator==(const file_rule&, const file_rule&) = default;
 };
 

@@ -1,5 +1,5 @@
 // Reads the systemd journal of this machine, or a journal directory or file. Each entry becomes one
-// record with the journal's timestamp (see docs/agent.md).
+// record with the journal's timestamp, unless it continues a message (see docs/agent.md).
 #pragma once
 
 #include <memory>
@@ -30,6 +30,10 @@ struct journal_rule {
   std::vector<label> labels = {};
   file_start start = file_start::automatic;  // Applies when the journal is first read.
   std::string name = {};                     // The name of the rule's input. May be empty.
+  std::string format = {};                   // See file_rule.
+  std::string multiline = {};  // See parse_multiline(). Applies only to the output of programs.
+  // True if `multiline` comes from a flag that earlier versions did not apply to the journal.
+  bool multiline_is_flag = false;
   friend bool operator==(const journal_rule&, const journal_rule&) = default;
 };
 

@@ -239,6 +239,14 @@ inline constexpr auto kind_table = std::to_array<kind>({
      "more than a day old, such as {file}",
      "If you need those lines, pipe the files to `oklog forward -time line`. For new inputs, use "
      "-start to choose where reading begins"},
+    {"file_not_followed", skipped, origin::agent,
+     "{subject} is a growing text file that -system does not follow",
+     "To store its lines, add -file '{subject}'. To hide this note, add the same pattern to "
+     "-exclude"},
+    {"file_copies_journal", skipped, origin::agent,
+     "-system skips {subject}, because its recent lines are also in the journal",
+     "The agent will read the file again if it gets other lines. To store both copies, add -file "
+     "'{subject}'"},
     {"file_redated", altered, origin::agent,
      "the agent gave {lines} of {subject} a later timestamp, because the original one was older "
      "than the retention period",

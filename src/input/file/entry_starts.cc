@@ -86,10 +86,10 @@ void entry_joiner::add(std::string_view line) {
 
 std::vector<std::size_t> entry_joiner::take(const log_format* format, bool is_final) {
   const record_starts automatic;
+  const entry_starts rule{general_ != nullptr ? general_ : &automatic, format};
   std::vector<std::size_t> sizes;
   std::size_t begin = 0;
-  for (const std::size_t end :
-       entry_starts{&automatic, format}.complete_entries(lines_, is_final)) {
+  for (const std::size_t end : rule.complete_entries(lines_, is_final)) {
     sizes.push_back(count_line_feeds(std::string_view(lines_).substr(begin, end - begin)));
     begin = end;
   }

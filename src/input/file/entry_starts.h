@@ -32,6 +32,10 @@ struct entry_starts {
 // time. The caller must limit how many lines wait, and for how long.
 class entry_joiner {
  public:
+  entry_joiner() = default;
+  // Uses another rule instead, which must outlive the joiner. See entry_starts::format.
+  explicit entry_joiner(const record_starts* general) : general_(general) {}
+
   // `line` has no line feed.
   void add(std::string_view line);
   // Removes the entries that further lines cannot change, or all entries if `is_final` is true.
@@ -42,6 +46,7 @@ class entry_joiner {
   std::size_t waiting_bytes() const { return lines_.size(); }
 
  private:
+  const record_starts* general_ = nullptr;
   std::string lines_;
 };
 

@@ -106,6 +106,7 @@ void file_input::impl::restore() {
 env::awaitable<result<>> file_input::impl::run(sink& to) {
   sink_ = &to;
   restore();
+  copies_.begin(to);
   watch_ = env_.fs.watch_directories(env_.loop);
   const auto find_process = [this] { process_ = find_own_process(env_.fs); };
   co_await env::offload(env_.loop, find_process);
@@ -114,6 +115,7 @@ env::awaitable<result<>> file_input::impl::run(sink& to) {
   tasks.spawn(read_backlog());
   tasks.spawn(read_live());
   tasks.spawn(look_around());
+  tasks.spawn(report_unfollowed_files());
   co_await follow();
   tasks.stop();
   co_await tasks.join();
@@ -317,7 +319,7 @@ bool file_input::impl::has_room(followed_file& f) {
 // Returns false while the file's labels are unknown or the agent may not write to its topic.
 bool file_input::impl::may_send(followed_file& f) {
   if (origins_.refresh(f, rules_[f.rule].is, *sink_)) close_streams(f);
-  return !origins_.waits(f, *sink_);
+  return !origins_.waits(f, *sink_) && !copies_.is_paused(f);
 }
 
 void file_input::impl::wake_readers() {
@@ -556,12 +558,16 @@ env::awaitable<void> file_input::impl::read(files which) {
   for (std::size_t i = 0; i < which.size(); ++i) {
     followed_file& f = *which[i];
     const std::uint64_t before = f.state->offset;
-    if (going && f.active) {
+    bool ready = going;
+    if (ready && f.active && rules_[f.rule].is.journal) {
+      ready = co_await remove_journal_copies(f, readings[i]);
+    }
+    if (ready && f.active) {
       const std::vector<read_part>& parts = readings[i].parts;
       const std::string topic = f.from->topics[parts.empty() ? 0 : parts.front().stream];
       co_await f.old_lines.redate(env_, *sink_, topic, orders[i], readings[i]);
     }
-    if (going && f.active) going = co_await take(f, readings[i]);
+    if (ready && f.active) going = co_await take(f, readings[i]);
     f.under_way.reset();
     if (followed_file* const next = table_.find(lent[i])) next->lent = false;
     if (buffers_.size() < files_at_once) buffers_.push_back(std::move(readings[i].buffer));
@@ -570,7 +576,7 @@ env::awaitable<void> file_input::impl::read(files which) {
       continue;
     }
     f.busy = false;
-    if (going && f.active) {
+    if (going && ready && f.active) {
       take_outcome(f, readings[i], before);
       if (f.opened && !f.opened->text->packed()) f.note_reading(now);
     }

@@ -11,6 +11,8 @@
 #include "input/file/file_order.h"
 #include "input/file/file_origins.h"
 #include "input/file/file_table.h"
+#include "input/file/journal_copies.h"
+#include "input/file/unfollowed_files.h"
 #include "oklog/base/seldom.h"
 #include "oklog/env/event.h"
 #include "oklog/env/watch.h"
@@ -72,6 +74,11 @@ class file_input::impl {
   void add_skipped(std::vector<source_status>& all) const;
   void report(loss::kind_code code, std::size_t rule, loss::event e);
   void report_skipped(std::size_t rule, const std::string& path, const std::string& reason);
+
+  // These functions are in file_system_logs.cc.
+  env::awaitable<bool> remove_journal_copies(followed_file& f, file_reading& reading);
+  std::string topic_of_rule(const file_rule& rule) const;
+  env::awaitable<void> report_unfollowed_files();
 
   void restore();
   env::awaitable<void> follow();
@@ -164,6 +171,8 @@ class file_input::impl {
   skipped_paths skipped_;
   file_doubts doubts_;
   file_losses losses_;
+  journal_copies copies_{env_};
+  unfollowed_files unfollowed_{env_};
   std::set<pattern_number> used_;              // The patterns that matched a file.
   std::map<std::string, pattern_look> looks_;  // Has an entry for every pattern ever used.
 

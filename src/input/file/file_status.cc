@@ -233,6 +233,8 @@ std::vector<source_status> file_input::impl::status() const {
     add_to(out[i - 2], out[i - 1]);
     out.erase(out.begin() + static_cast<std::ptrdiff_t>(i) - 1);
   }
+  copies_.add_status(out);
+  unfollowed_.add_status(out);
   add_skipped(out);
   add_unknown_formats(out);
   return out;

@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <array>
 
+#include "input/file/file_records.h"
 #include "oklog/base/text.h"
+#include "oklog/input/agent_formats.h"
+#include "oklog/input/journal_lookup.h"
 
 namespace oklog::input {
 namespace {
@@ -60,6 +63,14 @@ result<> check_rule(const journal_rule& rule) {
         errc::invalid,
         "\"" + field + "\" is not a valid journal field. Use a name such as _UID, or * or none");
   }
+  if (!rule.multiline.empty() && rule.multiline != no_multiline) {
+    const auto starts = record_starts::make(rule.multiline);
+    if (!starts) return with_context("multiline", starts.error());
+  }
+  if (!rule.format.empty()) {
+    const auto named = check_format_name(rule.format);
+    if (!named) return with_context("format", named.error());
+  }
   return {};
 }
 
@@ -82,6 +93,10 @@ std::vector<std::vector<journal_rule>> by_place(std::vector<journal_rule> rules)
 result<std::unique_ptr<input>> make_journal_input(env::environment, std::vector<journal_rule>) {
   return fail(errc::unavailable,
               "this build of oklog does not support the systemd journal (OKLOG_JOURNAL=OFF)");
+}
+
+journal_lookup make_journal_lookup(env::filesystem& /*fs*/) {
+  return {};
 }
 #endif
 

@@ -18,7 +18,7 @@ result<> read_journal_words(journal_rule& rule, const yaml_node& node, const std
   return {};
 }
 
-constexpr std::array<journal_key, 10> journal_keys{{
+constexpr std::array<journal_key, 12> journal_keys{{
     {"name",
      [](journal_rule& rule, const yaml_node& node, const std::string& key) -> result<> {
        TRY_LET(rule.name, read_name(node, key));
@@ -46,6 +46,17 @@ constexpr std::array<journal_key, 10> journal_keys{{
        TRY_LET(const std::string word, read_word(node, key));
        return take(rule.start, parse_file_start(word), node, key);
      }},
+    {"format",
+     [](journal_rule& rule, const yaml_node& node, const std::string& key) -> result<> {
+       TRY_LET(rule.format, read_word(node, key));
+       return {};
+     }},
+    {"multiline",
+     [](journal_rule& rule, const yaml_node& node, const std::string& key) -> result<> {
+       TRY_LET(const std::string word, read_word(node, key));
+       rule.multiline = parse_multiline(word);
+       return {};
+     }},
     {"topic",
      [](journal_rule& rule, const yaml_node& node, const std::string& key) -> result<> {
        TRY_LET(rule.topic, read_topic(node, key));
@@ -72,6 +83,8 @@ std::string text_of(const journal_rule& rule) {
   for (const label& l : rule.labels) add(l.name + "=" + l.value);
   add(rule.name);
   add(rule.topic);
+  add(rule.format);
+  add(rule.multiline);
   add(rule.priority ? std::to_string(*rule.priority) : "");
   add(rule.this_boot ? "boot" : "");
   add(std::to_string(static_cast<int>(rule.start)));
@@ -90,7 +103,7 @@ result<std::vector<journal_rule>> read_journal_rules(const yaml_node& node,
     if (known == journal_keys.end()) {
       return wrong(entry.key, part_of(where, name),
                    "unknown key. A journal input accepts name, unit, priority, match, boot, "
-                   "fields, start, topic and labels");
+                   "fields, start, format, multiline, topic and labels");
     }
     TRY(known->read(rule, entry.value, part_of(where, name)));
   }

@@ -45,12 +45,19 @@ result<std::unique_ptr<journal_files>> journal_files::open(const journal_library
 }
 
 result<> journal_files::check(const journal_library& library, const std::string& file) {
+  TRY(open_once(library, file));
+  return {};
+}
+
+result<std::unique_ptr<journal_files>> journal_files::open_once(const journal_library& library,
+                                                                const std::string& file) {
   sd_journal* journal = nullptr;
   std::array<const char*, 2> files{file.c_str(), nullptr};
   TRY(outcome_of("the journal file is damaged or was written by a newer version of systemd",
                  library.open_files(&journal, files.data(), 0)));
-  library.close(journal);
-  return {};
+  std::unique_ptr<journal_files> made(new journal_files(library));
+  made->journal_ = journal;
+  return made;
 }
 
 journal_files::~journal_files() {
@@ -98,6 +105,14 @@ result<> journal_files::show_boot(const std::string& id) {
   TRY(show_machine(""));
   const std::string match = "_BOOT_ID=" + id;
   TRY(outcome_of("cannot filter the journal by boot",
+                 library_.add_match(journal_, match.data(), match.size())));
+  return {};
+}
+
+result<> journal_files::show_message(const std::string& text) {
+  TRY(show_machine(""));
+  const std::string match = "MESSAGE=" + text;
+  TRY(outcome_of("cannot search the journal for a message",
                  library_.add_match(journal_, match.data(), match.size())));
   return {};
 }

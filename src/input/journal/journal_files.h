@@ -19,6 +19,9 @@ class journal_files {
                                                      const std::string& place);
   // Returns an error if libsystemd cannot open this file, and so would skip it in a directory.
   static result<> check(const journal_library& library, const std::string& file);
+  // Opens a single file for a short search. Changes are not reported, so do not call process().
+  static result<std::unique_ptr<journal_files>> open_once(const journal_library& library,
+                                                          const std::string& file);
   ~journal_files();
   journal_files(const journal_files&) = delete;
   journal_files& operator=(const journal_files&) = delete;
@@ -35,6 +38,8 @@ class journal_files {
   result<> show_machine(const std::string& id);
   // Limits reading to the entries of this boot. Seek afterwards.
   result<> show_boot(const std::string& id);
+  // Limits reading to the entries that have exactly this message. Seek afterwards.
+  result<> show_message(const std::string& text);
 
   result<> go_to_beginning();
   result<> go_to_time(wall_time first);

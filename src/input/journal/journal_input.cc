@@ -4,6 +4,7 @@
 
 #include "input/report_loss.h"
 #include "oklog/env/task_group.h"
+#include "oklog/input/agent_formats.h"
 
 namespace oklog::input {
 namespace {
@@ -12,6 +13,11 @@ namespace {
 constexpr std::size_t journal_streams_max = 1000;
 // The time that may pass between journald timestamping an entry and writing it.
 constexpr duration writing_takes = std::chrono::seconds(1);
+constexpr duration formats_checked_every = std::chrono::milliseconds(250);
+
+journal_settings journal_settings_of(const sink& to) {
+  return {to.formats().known(), to.formats().keeps_old_defaults(), to.defaults().labels};
+}
 
 }  // namespace
 
@@ -41,6 +47,14 @@ std::vector<source_status> journal_input::status() const {
     s.name = one.path;
     s.input = names_.front();
     (one.is_error ? s.error : s.note) = "skipped: " + one.why;
+  }
+  for (const auto& [name, is_known] : is_format_known_) {
+    if (is_known) continue;
+    source_status& s = out.emplace_back();
+    s.name = status_.name;
+    s.input = names_.front();
+    s.note = "this agent does not know the log format " + name +
+             ", so it cannot join that format's entries. Correct the name, or define the format";
   }
   return out;
 }
@@ -76,13 +90,36 @@ env::awaitable<result<mark>> journal_input::forget_places(sink& to) {
 
 env::awaitable<result<>> journal_input::run(sink& to) {
   CO_TRY_LET(source_, start_(places_in(to)));
+  formats_fingerprint_ = to.formats().fingerprint();
+  if (const result<> started = source_->start(journal_settings_of(to)); !started) {
+    source_.reset();
+    co_return started.error();
+  }
+  env::task_group tasks(env_.loop);
+  tasks.spawn(follow_formats(&to));
   result<> ended = co_await take_news(to);
+  tasks.stop();
+  co_await tasks.join();
   close_streams(to);
   const auto stop = [this] { source_->stop(); };
   co_await env::offload(env_.loop, stop);
   source_.reset();
   if (!ended && ended.error().code != errc::cancelled) co_return ended.error();
   co_return result<>{};
+}
+
+env::awaitable<void> journal_input::follow_formats(const sink* to) {
+  while (true) {
+    co_await env_.loop.sleep(formats_checked_every);
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) co_return;
+    for (auto& [name, is_known] : is_format_known_) {
+      is_known = to->formats().known().find(name) != nullptr;
+    }
+    if (formats_fingerprint_ == to->formats().fingerprint()) continue;
+    formats_fingerprint_ = to->formats().fingerprint();
+    source_->configure(journal_settings_of(*to));
+  }
 }
 
 env::awaitable<result<>> journal_input::take_news(sink& to) {

@@ -25,6 +25,9 @@ class journal_input final : public input {
   journal_input(env::environment env, const std::string& place, starter start,
                 std::vector<std::string> names = {""}, std::optional<std::string> topic = {});
 
+  // Makes the status report this format of a rule for as long as the agent does not know it.
+  void expect_format(const std::string& name) { is_format_known_.emplace(name, true); }
+
   env::awaitable<result<>> run(sink& to) override;
   env::awaitable<result<mark>> forget_places(sink& to) override;
   std::vector<source_status> status() const override;
@@ -37,6 +40,7 @@ class journal_input final : public input {
   };
 
   journal_places places_in(const sink& to) const;
+  env::awaitable<void> follow_formats(const sink* to);
   env::awaitable<result<>> take_news(sink& to);
   void note(const sink& to, const journal_event& news);
   void report_gap(const sink& to, loss::event gap, const std::string& reason);
@@ -51,6 +55,8 @@ class journal_input final : public input {
   starter start_;
   std::unique_ptr<journal_source> source_;
   std::map<const origin*, open_stream> streams_;
+  std::uint64_t formats_fingerprint_ = 0;  // Identifies the formats that the source has.
+  std::map<std::string, bool> is_format_known_;
   std::string trouble_;
   std::string broken_;
   std::vector<skipped_journal> skipped_;

@@ -7,8 +7,11 @@
 #include <optional>
 
 #include "input/file/docker_names.h"
+#include "input/journal/journal_service.h"
+#include "oklog/base/hash.h"
 #include "oklog/base/text.h"
 #include "oklog/intake/logfmt.h"
+#include "oklog/query/derived_labels.h"
 #include "oklog/record/pushed_labels.h"
 
 namespace oklog::input {
@@ -63,6 +66,22 @@ std::string order_group_of(const journal_entry& entry, const journal_units& unit
   return group;
 }
 
+// Identifies the output stream of a process or a container. Returns 0 for the entries of syslog and
+// of the journal's own API, because each of those is a whole message.
+std::uint64_t writer_of(const journal_entry& entry, std::string_view source) {
+  const journal_number place = number_of(entry.cursor);
+  const bool is_output = entry.find("_TRANSPORT") == "stdout" || is_of_container(entry);
+  if (!is_output || place.number == 0) return 0;
+  const std::string_view stream = entry.find("_STREAM_ID");
+  std::uint64_t hash = 0;
+  for (const std::string_view part :
+       {place.series, stream.empty() ? source : stream, entry.find("_PID"),
+        entry.find("SYSLOG_IDENTIFIER"), entry.find("CONTAINER_ID"), stream_of_container(entry)}) {
+    hash = xxh3_64(part, hash);
+  }
+  return hash | 1U;
+}
+
 // Queries recognise a JSON object only at the very end of a line.
 bool ends_in_json(std::string_view message) {
   if (!trim_right(message).ends_with('}')) return false;
@@ -99,15 +118,17 @@ void add_fields(std::string& to, const journal_entry& entry, const std::vector<s
 }
 
 std::string text_with_fields(const journal_rule& rule, const journal_entry& entry,
-                             std::string_view message, line_level level, bool& truncated) {
+                             std::string_view message, line_level level, bool pid_first,
+                             bool& truncated) {
   std::string fields;
   // If the message is empty, add all of the program's fields, because they are the only content.
-  add_fields(fields, entry, rule.fields, message.empty(), truncated);
+  if (!pid_first) add_fields(fields, entry, rule.fields, message.empty(), truncated);
   const std::string_view pid = entry.find("_PID");
   const std::string_view told_pid = pid.empty() ? entry.find("SYSLOG_PID") : pid;
   // Omit the PID for a container's line, because it is the PID of Docker.
   if (!told_pid.empty() && !is_of_container(entry)) intake::append_field(fields, "pid", told_pid);
   if (level != line_level::none) intake::append_field(fields, "level", name(level));
+  if (pid_first) add_fields(fields, entry, rule.fields, message.empty(), truncated);
   return intake::with_fields(message, fields);
 }
 
@@ -176,9 +197,21 @@ journal_number number_of(std::string_view cursor) {
   return out;
 }
 
+std::string_view cursor_part(std::string_view cursor, std::string_view prefix) {
+  while (!cursor.empty()) {
+    const std::string_view part = take_until(cursor, ';');
+    if (part.starts_with(prefix)) return part.substr(prefix.size());
+  }
+  return {};
+}
+
+std::optional<std::uint64_t> cursor_usec(std::string_view cursor) {
+  return parse_number<std::uint64_t>(cursor_part(cursor, "t="), 16);
+}
+
 journal_recorder::journal_recorder(std::vector<journal_rule> rules, std::string boot,
                                    own_process own)
-    : rules_(std::move(rules)), boot_(std::move(boot)), own_(std::move(own)) {
+    : rules_(std::move(rules)), formats_(rules_), boot_(std::move(boot)), own_(std::move(own)) {
   for (journal_rule& rule : rules_) {
     for (std::string& unit : rule.units) unit = whole_unit_name(unit);
   }
@@ -188,20 +221,40 @@ journal_record journal_recorder::record(const journal_entry& entry) {
   const journal_units units = units_of(entry);
   const journal_rule* const rule = rule_for(entry, units);
   if (rule == nullptr) return {};
-  const std::string message = all_messages_of(entry);
+  std::string message = all_messages_of(entry);
   const line_level level = level_to_add(entry, message);
   const bool alone = ends_in_json(message) || names(rule->fields, no_fields);
   journal_record out;
+  out.rule = static_cast<std::size_t>(rule - rules_.data());
+  const std::string_view source = source_of(entry, units);
+  journal_format format = formats_.choose(*rule, out.rule, entry, source, message);
   // If no fields may be appended to the text, the level becomes a label instead.
-  out.from = make_origin(*rule, entry, units, alone ? level : line_level::none);
+  out.from = make_origin(*rule, entry, units, alone ? level : line_level::none, format.label);
   bool truncated = message.size() + sizeof("MESSAGE=") > journal_entry::value_bytes_max;
+  // A format ignores the appended fields only if they begin with the PID.
+  const bool pid_first = !format.label.empty();
   out.text = alone ? text_alone(*rule, entry, message, truncated)
-                   : text_with_fields(*rule, entry, message, level, truncated);
+                   : text_with_fields(*rule, entry, message, level, pid_first, truncated);
   out.loss = loss_in(entry, units, truncated);
   out.ms = std::max<std::uint64_t>(entry.usec / 1000, 1);
   out.number = number_of(entry.cursor).number;
-  out.rule = static_cast<std::size_t>(rule - rules_.data());
+  out.writer = writer_of(entry, source);
+  if (out.writer == 0 || format.starts == nullptr || message.find('\n') != message.npos) return out;
+  out.starts = format.starts;
+  out.format = std::move(format.splitting);
+  out.message = std::move(message);
+  out.priority = static_cast<std::uint8_t>(priority_of(entry).value_or(0));
   return out;
+}
+
+// The entry's own `app` label overrides the agent's, and the other labels have never won over it.
+bool journal_recorder::is_named_by_user(const journal_rule& rule) const {
+  const labels_ptr& shared = formats_.settings().labels;
+  const auto is_given = [&](std::string_view name) {
+    return std::ranges::count(rule.labels, name, &label::name) > 0 ||
+           (shared && name != "app" && shared->find(name) != nullptr);
+  };
+  return is_given("service") || is_given(service_name_label) || is_given("app");
 }
 
 const journal_rule* journal_recorder::rule_for(const journal_entry& entry,
@@ -242,18 +295,20 @@ line_level journal_recorder::level_to_add(const journal_entry& entry, std::strin
 }
 
 origin_ptr journal_recorder::make_origin(const journal_rule& rule, const journal_entry& entry,
-                                         const journal_units& units, line_level level) {
+                                         const journal_units& units, line_level level,
+                                         std::string_view format) {
   const std::string_view series = number_of(entry.cursor).series;
-  const std::array<journal_field, 8> made{{{host_label, entry.find("_HOSTNAME")},
+  const std::array<journal_field, 9> made{{{host_label, entry.find("_HOSTNAME")},
                                            {source_label, source_of(entry, units)},
                                            {"app", entry.find("SYSLOG_IDENTIFIER")},
                                            {"unit", units.system},
                                            {"boot", entry.find("_BOOT_ID")},
                                            {"container", entry.find("CONTAINER_NAME")},
                                            {"stream", stream_of_container(entry)},
-                                           {"level", name(level)}}};
+                                           {"level", name(level)},
+                                           {format_label, format}}};
   std::string key = std::to_string(&rule - rules_.data());
-  key.append(1, '\0').append(series);
+  key.append(1, '\0').append(series).append(1, '\0').append(entry.find("_TRANSPORT"));
   for (const journal_field& l : made) key.append(1, '\0').append(l.value);
   if (const auto known = origins_.find(key); known != origins_.end()) return known->second;
   std::vector<label> labels;
@@ -261,6 +316,9 @@ origin_ptr journal_recorder::make_origin(const journal_rule& rule, const journal
   if (!service.empty() && std::ranges::count(rule.labels, "service", &label::name) == 0) {
     labels.push_back({"service", std::string(service)});
     mark_as_yielding(labels);
+  }
+  if (!formats_.settings().keeps_old_defaults && !is_named_by_user(rule)) {
+    add_inferred_service(labels, service_of_unit(entry, source_of(entry, units)));
   }
   for (const journal_field& l : made) labels.push_back({std::string(l.name), std::string(l.value)});
   labels.insert(labels.end(), rule.labels.begin(), rule.labels.end());

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "input/journal/journal_entry.h"
+#include "input/journal/journal_formats.h"
 #include "input/own_log.h"
 #include "oklog/input/input.h"
 #include "oklog/input/journal.h"
@@ -45,6 +46,10 @@ struct journal_number {
   std::uint64_t number = 0;  // 0 if the cursor's format is unknown.
 };
 journal_number number_of(std::string_view cursor);
+// Returns one part of a cursor, such as the boot ID for "b=".
+std::string_view cursor_part(std::string_view cursor, std::string_view prefix);
+// Returns the timestamp of a cursor's entry in Unix microseconds.
+std::optional<std::uint64_t> cursor_usec(std::string_view cursor);
 
 using origin_ptr = std::shared_ptr<const origin>;
 
@@ -62,6 +67,14 @@ struct journal_record {
   std::uint64_t number = 0;
   std::size_t rule = 0;  // The index of the rule that matched.
   journal_loss loss = {};
+
+  // The following fields are for journal_joiner. `writer` identifies the output stream of a process
+  // or a container, and is 0 for other entries. The rest are set only if the entry may be joined.
+  std::uint64_t writer = 0;
+  const record_starts* starts = nullptr;  // Valid for as long as the recorder exists.
+  format_ptr format = {};
+  std::string message = {};
+  std::uint8_t priority = 0;
 };
 
 class journal_recorder {
@@ -70,6 +83,7 @@ class journal_recorder {
   // skipped. Every rule must pass check_rule().
   journal_recorder(std::vector<journal_rule> rules, std::string boot, own_process own = {});
 
+  void configure(journal_settings settings) { formats_.configure(std::move(settings)); }
   journal_record record(const journal_entry& entry);
 
  private:
@@ -80,9 +94,11 @@ class journal_recorder {
              const journal_units& units) const;
   line_level level_to_add(const journal_entry& entry, std::string_view message);
   origin_ptr make_origin(const journal_rule& rule, const journal_entry& entry,
-                         const journal_units& units, line_level level);
+                         const journal_units& units, line_level level, std::string_view format);
+  bool is_named_by_user(const journal_rule& rule) const;
 
   std::vector<journal_rule> rules_;  // The unit names in these rules are fully expanded.
+  journal_formats formats_;
   std::string boot_;
   own_process own_;
   field_reader fields_;

@@ -49,6 +49,10 @@ using journal_places = std::map<std::string, std::string, std::less<>>;
 class journal_source {
  public:
   virtual ~journal_source() = default;
+  // Starts reading. Called once, before any other function.
+  virtual result<> start(const journal_settings& /*settings*/) { return {}; }
+  // Replaces the settings for the entries that have not been read yet.
+  virtual void configure(const journal_settings& /*settings*/) {}
   // Waits for events and returns them. Returns no events if the task was stopped.
   virtual env::awaitable<std::vector<journal_event>> news() = 0;
   // Returns the number of unread entries, which is updated even while news() is not being called.

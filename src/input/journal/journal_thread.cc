@@ -20,6 +20,7 @@
 #include "input/journal/journal_files.h"
 #include "input/journal/journal_hash.h"
 #include "input/journal/journal_input.h"
+#include "input/journal/journal_joiner.h"
 #include "input/journal/journal_library.h"
 #include "input/journal/journal_parts.h"
 #include "input/journal/journal_record.h"
@@ -36,7 +37,8 @@ class journal_thread final : public journal_source {
   // All `rules` must refer to the same journal. `places` holds the saved cursors.
   journal_thread(env::environment env, const journal_library& library,
                  std::vector<journal_rule> rules, const journal_places& places);
-  result<> start();
+  result<> start(const journal_settings& settings) override;
+  void configure(const journal_settings& settings) override { new_settings_.put(settings, 0); }
 
   env::awaitable<std::vector<journal_event>> news() override { return thread_.take(); }
   std::uint64_t waiting() const override { return waiting_; }
@@ -50,6 +52,7 @@ class journal_thread final : public journal_source {
     std::uint64_t usec = 0;  // The timestamp of the last entry that was read.
     bool late = false;       // If true, read from the start, as for a newly added machine.
     bool removed = false;    // True if entries after `cursor` may have been removed.
+    journal_joiner joiner = journal_joiner();
   };
 
   // Selects the boots to read. It applies only if the journal has a single machine.
@@ -68,7 +71,10 @@ class journal_thread final : public journal_source {
   result<> place(journal_files& files, row& r);
   result<> begin(journal_files& files, row& r);
   void take(row& r);
-  void tell_entry(row& r, const journal_entry& entry);
+  void tell_entry(row& r, const journal_entry& entry, bool may_be_joined = true);
+  void tell_in_order(row& r, journal_event news);
+  void tell_finished(row& r);
+  void tell_cursor(row& r);
   void tell_old_parts();
   void tell_passed();
   void tell_reached(boot_time at);
@@ -95,12 +101,14 @@ class journal_thread final : public journal_source {
   journal_parts parts_;
   std::string trouble_;
   std::vector<skipped_journal> skipped_;
+  boot_time caught_up_{};  // All entries that were written before this time have been read.
   boot_time trouble_due_{};
   boot_time passed_due_{};
   boot_time reached_due_{};
   boot_time count_due_{};
   boot_time next_fields_wait_{};
   std::atomic<std::uint64_t> waiting_ = 0;  // The number of unread entries. Shared with the loop.
+  env::mailbox<journal_settings> new_settings_;
   env::reader_thread<journal_event> thread_;
 };
 
@@ -115,6 +123,8 @@ constexpr duration tell_reached_every = std::chrono::seconds(1);
 constexpr duration look_again_soon = std::chrono::seconds(2);
 // With several machines, the pause between passes, because each machine requires a new seek.
 constexpr duration round_pause = std::chrono::milliseconds(100);
+// How often the thread checks whether a record that may continue has waited long enough.
+constexpr duration joining_tick = std::chrono::milliseconds(100);
 constexpr int entries_at_once = 1000;  // The most entries to read per machine in each pass.
 constexpr duration note_passed_every = std::chrono::minutes(1);
 constexpr duration count_waiting_every = std::chrono::seconds(5);
@@ -127,15 +137,6 @@ constexpr duration entry_fields_pause = std::chrono::milliseconds(20);
 // An entry is skipped after reading it has failed this many times. Each further failure skips the
 // entries of a longer time range.
 constexpr unsigned damaged_max = 3;
-
-// Returns one part of a cursor, such as the boot ID for "b=" or the hexadecimal time for "t=".
-std::string_view cursor_part(std::string_view cursor, std::string_view prefix) {
-  while (!cursor.empty()) {
-    const std::string_view part = take_until(cursor, ';');
-    if (part.starts_with(prefix)) return part.substr(prefix.size());
-  }
-  return {};
-}
 
 // Returns the number of entries between these two cursors, or 0 if their numbers do not show it.
 std::uint64_t entries_between(std::string_view before, std::string_view after) {
@@ -188,14 +189,19 @@ journal_thread::journal_thread(env::environment env, const journal_library& libr
       listed_(!places.empty()) {
   for (const auto& [machine, cursor] : places) {
     const bool anew = cursor == journal_beginning;
-    const std::string known = anew ? "" : cursor;
-    rows_.push_back({machine, known, known, 0, anew});
+    const std::string known = anew ? "" : journal_joiner::cursor_in(cursor);
+    rows_.push_back({machine, known, known, 0, anew, false, journal_joiner(cursor)});
   }
 }
 
-result<> journal_thread::start() {
+result<> journal_thread::start(const journal_settings& settings) {
+  recorder_.configure(settings);
   const auto failed = [this](const error& why) {
     if (why.code == errc::corruption) ++damaged_;
+    for (row& r : rows_) {
+      r.joiner.finish_all();
+      tell_finished(r);
+    }
     tell_of(journal_event::kind::broken, why.what);
   };
   return thread_.start(
@@ -240,13 +246,16 @@ result<> journal_thread::keep_reading(journal_files& files) {
       continue;
     }
     waiting_ = 0;
+    caught_up_ = at;
     tell_old_parts();
     tell_passed();
     tell_reached(at);
     if (look_for_trouble()) return {};
     // Check a directory less often than the local journal, because one with many machines is slow.
     const duration quiet = place_.empty() ? tell_reached_every : look_again;
-    thread_.wait(files.descriptor(), files.tells_of_changes() ? quiet : look_again_soon);
+    const duration pause = files.tells_of_changes() ? quiet : look_again_soon;
+    const bool joining = std::ranges::any_of(rows_, [](const row& r) { return !r.joiner.empty(); });
+    thread_.wait(files.descriptor(), joining ? joining_tick : pause);
     if (rows_.size() > 1) thread_.wait(-1, round_pause);
     TRY(files.process());
   }
@@ -293,13 +302,15 @@ result<> journal_thread::choose_boots(journal_files& files) {
   TRY(files.go_to_beginning());
   const auto found = files.next();
   if (!found || !*found || !files.read(entry_)) return {};
-  const auto saved_usec = parse_number<std::uint64_t>(cursor_part(saved, "t="), 16);
+  const auto saved_usec = cursor_usec(saved);
   const bool same_series = number_of(entry_.cursor).series == number_of(saved).series;
   if (!same_series && saved_usec && entry_.usec <= *saved_usec) boots_ = boot_filter::earlier;
   return {};
 }
 
 result<bool> journal_thread::read_some(journal_files& files) {
+  const boot_time at = env_.clock.boot();
+  for (journal_settings& settings : new_settings_.take()) recorder_.configure(std::move(settings));
   TRY(list_rows(files));
   if (rows_.size() > 1) placed_ = false;
   bool more = false;
@@ -309,6 +320,9 @@ result<bool> journal_thread::read_some(journal_files& files) {
     }
     TRY_LET(const bool unread, read_row(files, r));
     more = more || unread;
+    r.joiner.settle();
+    if (!unread) r.joiner.finish_idle(at);
+    tell_finished(r);
   }
   return more;
 }
@@ -341,7 +355,7 @@ result<> journal_thread::begin(journal_files& files, row& r) {
   if (!r.late && start_ == file_start::end) {
     TRY_LET(r.cursor, files.go_to_end());
     r.late = true;  // If the journal is empty, all future entries must be read.
-    passed_due_ = {};
+    tell_cursor(r);
     return {};
   }
   return files.go_to_beginning();
@@ -407,7 +421,7 @@ void journal_thread::take(row& r) {
     news.text = missing > 0 ? "the entries were removed from the journal or are damaged"
                             : "the entries after its saved position may have been removed";
     news.missing = missing;
-    const auto last_read = parse_number<std::uint64_t>(cursor_part(before, "t="), 16);
+    const auto last_read = cursor_usec(before);
     news.from = wall_time(std::chrono::microseconds(last_read.value_or(r.usec)));
     news.to = wall_time(std::chrono::microseconds(r.usec));
     tell(std::move(news));
@@ -415,14 +429,32 @@ void journal_thread::take(row& r) {
   if (parts_.join(entry_, before, env_.clock.boot())) tell_entry(r, entry_);
 }
 
-void journal_thread::tell_entry(row& r, const journal_entry& entry) {
+void journal_thread::tell_entry(row& r, const journal_entry& entry, bool may_be_joined) {
   journal_event news;
   news.record = recorder_.record(entry);
   if (!news.record.from) return;
+  if (!may_be_joined) news.record.writer = 0;
+  tell_in_order(r, std::move(news));
+}
+
+// Gives the event the current cursor, and queues it behind the records that may still continue.
+void journal_thread::tell_in_order(row& r, journal_event news) {
   news.machine = r.machine;
   news.cursor = parts_.safe_cursor(r.machine, r.cursor);
   r.told = news.cursor;
-  tell(std::move(news));
+  r.joiner.add(std::move(news), env_.clock.boot(), caught_up_);
+  tell_finished(r);
+}
+
+void journal_thread::tell_finished(row& r) {
+  while (std::optional<journal_event> news = r.joiner.take()) tell(std::move(*news));
+}
+
+void journal_thread::tell_cursor(row& r) {
+  if (r.told == parts_.safe_cursor(r.machine, r.cursor)) return;
+  journal_event news;
+  news.is = journal_event::kind::passed;
+  tell_in_order(r, std::move(news));
 }
 
 void journal_thread::tell_old_parts() {
@@ -431,7 +463,8 @@ void journal_thread::tell_old_parts() {
     const std::string_view machine = entry.find("_MACHINE_ID");
     const auto of = std::find_if(rows_.begin(), rows_.end(),
                                  [machine](const row& r) { return r.machine == machine; });
-    tell_entry(of == rows_.end() ? rows_.front() : *of, entry);
+    // Such a line is late, so it is not joined with the lines that have overtaken it.
+    tell_entry(of == rows_.end() ? rows_.front() : *of, entry, false);
   }
 }
 
@@ -439,16 +472,7 @@ void journal_thread::tell_old_parts() {
 void journal_thread::tell_passed() {
   if (env_.clock.boot() < passed_due_) return;
   passed_due_ = env_.clock.boot() + note_passed_every;
-  for (row& r : rows_) {
-    const std::string safe = parts_.safe_cursor(r.machine, r.cursor);
-    if (r.told == safe) continue;
-    r.told = safe;
-    journal_event news;
-    news.is = journal_event::kind::passed;
-    news.machine = r.machine;
-    news.cursor = safe;
-    tell(std::move(news));
-  }
+  for (row& r : rows_) tell_cursor(r);
 }
 
 void journal_thread::tell_reached(boot_time at) {
@@ -457,6 +481,8 @@ void journal_thread::tell_reached(boot_time at) {
   journal_event news;
   news.is = journal_event::kind::reached;
   news.at = at;
+  for (const row& r : rows_) news.at = std::min(news.at, r.joiner.read_until());
+  if (news.at == boot_time()) return;
   tell(std::move(news));
 }
 
@@ -516,14 +542,17 @@ result<std::unique_ptr<input>> make_journal_input(env::environment env,
     if (r.topic != topic) topic.reset();
     warn_about_journal_filters(env, r);
   }
-  auto start = [env, library, rules = std::move(rules)](
-                   const journal_places& places) -> result<std::unique_ptr<journal_source>> {
-    auto thread = std::make_unique<journal_thread>(env, *library, rules, places);
-    TRY(thread->start());
-    return std::unique_ptr<journal_source>(std::move(thread));
+  auto start = [env, library,
+                rules](const journal_places& places) -> result<std::unique_ptr<journal_source>> {
+    return std::unique_ptr<journal_source>(
+        std::make_unique<journal_thread>(env, *library, rules, places));
   };
-  return std::unique_ptr<input>(
-      std::make_unique<journal_input>(env, place, std::move(start), std::move(names), topic));
+  auto made =
+      std::make_unique<journal_input>(env, place, std::move(start), std::move(names), topic);
+  for (const journal_rule& r : rules) {
+    if (!r.format.empty() && r.format != no_format) made->expect_format(r.format);
+  }
+  return std::unique_ptr<input>(std::move(made));
 }
 
 }  // namespace oklog::input

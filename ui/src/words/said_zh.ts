@@ -136,6 +136,8 @@ export const noticesZh: Record<string, string> = {
   file_replaced: "{subject} 在采集端停止或暂停期间被替换、清空或删除，采集端可能漏掉了它最后的日志。请用重命名的方式轮转文件，并保留旧文件直到采集端读完",
   file_skipped: "采集端跳过了 {subject} 的日志（{lines}）：{reason}。如需这些日志，请以纯文本通过管道传给 `oklog forward`；否则请把该路径加入输入的 `exclude`",
   file_too_old: "采集端开始跟踪 {subject} 时，跳过了超过一天未修改的文件（例如 {file}）中已有的日志。如需这些日志，请把文件通过管道传给 `oklog forward -time line`；对新的输入，可用 -start 选择从何处开始读取",
+  file_not_followed: "{subject} 是一个正在增长的文本文件，但 -system 不会跟踪它。如需存储其中的日志，请添加 -file '{subject}'；如需隐藏此提示，请把同一模式加入 -exclude",
+  file_copies_journal: "{subject} 最近的日志在 journal 中也有，因此 -system 跳过了该文件。一旦文件中出现其他日志，采集端会重新读取它；如需两份都存储，请添加 -file '{subject}'",
   file_redated: "{subject} 中部分日志（{lines}）的时间戳早于保留期限，采集端已改用较晚的时间戳。如需保留原时间戳，请在发送旧文件之前用 `oklog keep` 延长保留期限",
   input_dates_ambiguous: "{subject} 中的日期格式有歧义（03/04/2026 可能是 3 月 4 日或 4 月 3 日），采集端忽略了这些时间戳。请让程序写出 2026-03-04 这样的日期",
   input_quote_unclosed: "{subject} 中有一行 CSV 的引号没有闭合，因此它的各行被分开存储，后面的列无法读取。请让程序闭合每个带引号的单元格，并把其中的引号写两次；含换行的 CSV 行最多 128 KiB",
