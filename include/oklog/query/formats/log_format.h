@@ -2,6 +2,7 @@
 // level, message and fields are. docs/reference/formats.md describes the YAML that defines one.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -18,6 +19,8 @@ namespace oklog {
 
 // The label that names the format of a stream.
 inline constexpr std::string_view format_label = "oklog.format";
+// Queries accept either name, because most Loki clients do not allow dots in the name of a label.
+inline constexpr std::array<std::string_view, 2> format_labels{format_label, "oklog_format"};
 // The value of `-format` that turns formats off. No format may have this name.
 inline constexpr std::string_view no_format = "none";
 
