@@ -2,6 +2,7 @@
 
 This file is run by scripts/upgrade-check."""
 import os
+import pathlib
 import unittest
 
 import cluster
@@ -22,6 +23,21 @@ class Mixed(cluster.ClusterCase):
         released_reading.send(self.where, older)
         oklog.until(lambda: newer.query("-c").returncode == 0, "the nodes to have met")
         released_reading.check(self, newer)
+
+    def test_lines_held_by_a_node_on_an_older_version_get_the_fields_of_their_log_format(self):
+        older = self.node("-ingest.segment-flush-age", "1h", verb="ingest")
+        older.binary = OLDER
+        newer = self.member("newer", verb="store", peer=older.start()).start()
+        self.see([newer], "alive", "alive")
+        path = pathlib.Path(self.where) / "database.log"
+        path.write_text("2027-01-02 12:44:18 UTC [7] shop@orders LOG:  duration: 1250 ms  statement: select 1\n")
+        for topic, labels in [("labelled", ("-label", "oklog.format=postgresql")), ("earlier", ("-format", "none"))]:
+            released.do(self.where, older, "forward", "-topic", topic, *labels, str(path), "tcp://" + older.durable)
+        self.formed([newer])
+        for flags, count in [((), b"1"), (("-format", "postgresql"), b"2")]:
+            asked = ("-from", released.EVERYTHING[1], *flags, "-where", "duration=1250ms")
+            self.assertEqual(newer.lines(*asked, "-c").strip(), count)
+            self.assertEqual(newer.lines(*asked, "-top", "database").split(), [b"orders", count])
 
 
 if __name__ == "__main__":

@@ -146,3 +146,26 @@ TEST_CASE("K58: the batch sieve keeps the lines that match the former name of th
     CHECK((!sifted.front() || sifted.front()->size() == 1));
   }
 }
+
+TEST_CASE("L14: the batch sieve keeps apart the queries that use different log formats",
+          "[query]") {
+  const labels_ptr labels = std::make_shared<const label_set>(std::vector<label>{{"host", "db"}});
+  batch records;
+  for (const char* const line : {"2027-01-02 12:44:18 UTC [7] LOG:  duration: 1250 ms", "idle"})
+    records.add({ulid::make(1, 1, records.records() + 1), "default", line, false, &labels});
+  const extraction forced =
+      extraction().with_formats(format_choice::forced(format_set().find("postgresql")));
+  const extraction without = extraction().with_formats(format_choice::forced(nullptr));
+  const labels_ptr formatted =
+      std::make_shared<const label_set>(std::vector<label>{{"oklog.format", "postgresql"}});
+  records.add({ulid::make(1, 2, 1), "default",
+               "2027-01-02 12:44:19 UTC [7] LOG:  duration: 1250 ms", false, &formatted});
+  const where_clause off = where_clause::make({"duration=1250ms"}, false, without).value();
+  const where_clause by_label = where_clause::make({"duration=1250ms"}, false).value();
+  const where_clause on = where_clause::make({"duration=1250ms"}, false, forced).value();
+  const std::vector<const where_clause*> clauses{&off, &by_label, &on};
+  const auto sifted = sift_batch(clauses, records, [](const needed&) { return true; });
+  CHECK(sifted[0].value().empty());
+  CHECK(sifted[1].value().size() == 1);
+  CHECK((!sifted[2] || sifted[2]->size() == 2));
+}

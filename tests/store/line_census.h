@@ -19,7 +19,8 @@ enum class detail {
 
 class census_question final : public block_question {
  public:
-  explicit census_question(detail wanted) : wanted_(wanted) {}
+  explicit census_question(detail wanted, format_choice formats = {})
+      : block_question(std::move(formats)), wanted_(wanted) {}
 
   std::string text() const override { return "census" + std::to_string(static_cast<int>(wanted_)); }
   std::unique_ptr<block_table> make_table() const override;
@@ -40,7 +41,7 @@ class census_table final : public block_table {
 
   void add_line(const counted_line& line) override {
     const record_view& r = line.record;
-    shaped_lines::source source = source_of(origin_of(r), r.text, reader_);
+    shaped_lines::source source = source_of(origin_of(r), r.text, reader_, asked_->formats());
     const std::string service(source.service);
     source.service = service;
     const line_shape shape = reader_.shape(r.text);

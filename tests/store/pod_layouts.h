@@ -47,7 +47,8 @@ inline batch batch_of_lines(std::span<const pod_line> lines) {
 
 // If `awkward` is true, a stream may have no labels, two label sets, labels that hide fields or
 // yield to them, or CSV columns.
-inline stream_labels make_pod_labels(prng& random, std::uint64_t services, bool awkward) {
+inline stream_labels make_pod_labels(prng& random, std::uint64_t services, bool awkward,
+                                     const std::map<std::uint64_t, std::string>& formats = {}) {
   const std::vector<label> hiding{{"status", "502"},
                                   {"level", "WARNING"},
                                   {"service_name", "shop"},
@@ -61,6 +62,7 @@ inline stream_labels make_pod_labels(prng& random, std::uint64_t services, bool 
                              {"pod", "p" + std::to_string(pod)},
                              {"env", "e" + std::to_string((pod + n) % 2)}};
       if (awkward && random.chance(1, 5)) set.push_back(hiding[random.below(hiding.size())]);
+      if (formats.contains(pod)) set.push_back({"oklog.format", formats.at(pod)});
       if (awkward && pod % 4 == 1) {
         set.push_back({"status", "200"});
         set.push_back({"oklog.added", "app,env,status"});

@@ -179,13 +179,18 @@ struct trial_outcome {
 // Runs one query in the way that a node does.
 class trial_query {
  public:
-  trial_query(const trial& asked, erased_ptr erased) : asked_(asked) {
+  trial_query(const trial& asked, erased_ptr erased, const format_set& formats = {})
+      : asked_(asked) {
+    const std::vector<std::string> named = values(format_parameter);
+    fields_ = fields_.with_formats(named.empty() ? format_choice(formats)
+                                                 : format_choice::forced(formats.find(named[0])));
     parameters params = asked.params;
     params.emplace_back("from", format(ulid::lowest(test::first_ms)));
     params.emplace_back("to", format(ulid::highest(test::first_ms + stored_ms - 1)));
     const list_ptr list = make_list();
     if (asked.kind >= trial_kind::counts) empty_.emplace(axis(), make_question(list, params));
     q_ = parse_query(params, from_unix_ms(test::first_ms + 2 * stored_ms), list).value();
+    REQUIRE(bind_formats(q_, formats));
     q_.labels = q_.labels || (empty_ && empty_->reads_lines());
     q_.erased = std::move(erased);
     if (asked.kind == trial_kind::new_patterns) {
@@ -265,12 +270,12 @@ class trial_query {
   count_question make_question(const list_ptr& list, parameters& params) const {
     if (asked_.kind == trial_kind::counts) {
       const std::vector<std::string> calc = values("calc");
-      return calc.empty() ? count_question::make(values("by"), {}).value()
-                          : count_question::make(values("by"), {}, calc.front()).value();
+      return calc.empty() ? count_question::make(values("by"), fields_).value()
+                          : count_question::make(values("by"), fields_, calc.front()).value();
     }
     if (asked_.kind == trial_kind::census) {
       const auto wanted = static_cast<line_census::detail>(number("detail", 0));
-      return std::make_shared<line_census::census_question>(wanted)->as_count();
+      return std::make_shared<line_census::census_question>(wanted, fields_.formats())->as_count();
     }
     if (asked_.kind == trial_kind::series) {
       constexpr auto begin = static_cast<std::int64_t>(test::first_ms);
@@ -280,10 +285,12 @@ class trial_query {
       const logql::sample_question& samples = plan.value().questions().front();
       const parameters lowered = logql::lower(samples.range.lines, {}).asked;
       params.insert(params.end(), lowered.begin(), lowered.end());
-      return {.series = logql::make_series_question(samples, {}).value()};
+      return {.series =
+                  logql::make_series_question(samples, {.formats = fields_.formats()}).value()};
     }
     const bool by_list = asked_.kind == trial_kind::sightings;
-    return {std::make_shared<grouping>(by_list ? grouping::by_list(list) : grouping::by_shapes())};
+    return {std::make_shared<grouping>(by_list ? grouping::by_list(list)
+                                               : grouping::by_shapes(fields_.formats()))};
   }
 
   scan_options make_options(shortcut_set disabled) const {
@@ -373,6 +380,7 @@ class trial_query {
   }
 
   trial asked_;
+  extraction fields_;
   query q_;
   std::optional<time_histogram> empty_;  // A listing has no aggregate.
 };
@@ -498,7 +506,84 @@ void compare_shortcut_use(const trial_query& asked, twin_stores& twins) {
   }
 }
 
+// Returns a format that gives common fields other values than the general rules do. No line
+// contains a value that ends in `unit`.
+format_set shadowing_format(const std::string& unit) {
+  const std::string yaml = R"(name: shadow
+entries:
+  - regex: '.*[a-m].*'
+fields:
+  - '"status":{duration_ms:number}'
+  - 'status={duration_ms:number}'
+  - '"level":"{path}"'
+  - layout: '200'
+    level: fatal
+  - '50{status:)" + unit + "}'\n";
+  return format_set::make({parse_format_definition(yaml).value()}).value();
+}
+
+// Returns the queries whose results depend on shadowing_format().
+std::vector<trial> trials_for_formats() {
+  std::vector<trial> trials = kinds_of_trials();
+  std::erase_if(trials, [](const trial& asked) {
+    return asked.kind < trial_kind::counts || asked.kind == trial_kind::sightings;
+  });
+  const parameters filters{{"where", "status=2ms"},      {"where", "status!=2ms"},
+                           {"where", "duration_ms=502"}, {"where", "path=error"},
+                           {"where", "!path"},           {"where", "level=fatal"},
+                           {"search", "status:2ms"},     {"search", "path=warn OR level=fatal"}};
+  for (const auto& filter : filters) {
+    for (const trial_kind kind : {trial_kind::lines, trial_kind::counts})
+      trials.push_back({kind, {filter}});
+  }
+  trials.push_back({trial_kind::patterns, {{"where", "level=fatal"}}});
+  return trials;
+}
+
 }  // namespace
+
+TEST_CASE("L14: no shortcut changes a result that depends on a log format", "[store]") {
+  const format_set formats = shadowing_format("ms");
+  query_profile all_runs;
+  std::size_t affected = 0;
+  for (const bool awkward : {false, true}) {
+    prng random(std::uint64_t{Catch::rngSeed()} * 100 + 70 + (awkward ? 1 : 0));
+    varied_store store(random, awkward, false, {},
+                       {{3, "shadow"}, {4, "shadow"}, {6, "shadow"}, {7, "postgresql"}});
+    const opened_store used_before = store.open();
+    std::size_t number = awkward ? 1 : 0;
+    for (trial asked : trials_for_formats()) {
+      if (++number % 2 == 0 && asked.kind != trial_kind::series)
+        asked.params.emplace_back(format_parameter, "shadow");
+      INFO("awkward labels: " << awkward << ", query: " << describe_trial(asked));
+      // These runs leave the results of another version of the format in the caches.
+      const trial_query earlier(asked, store.erased(), shadowing_format("us"));
+      for (int run = 0; run < 2; ++run) (void)earlier.run(used_before, {});
+      const trial_query prepared(asked, store.erased(), formats);
+      trial_comparison(prepared, store, all_runs).compare_all(used_before);
+      asked.params.emplace(asked.params.begin(), format_parameter, no_format);
+      const std::string plain = trial_query(asked, store.erased()).run(used_before, {}).text;
+      affected += prepared.run(used_before, {}).text != plain ? 1 : 0;
+    }
+  }
+  CHECK(affected > trials_for_formats().size() / 2);
+}
+
+TEST_CASE("L14: a log format leaves the shortcuts on for the fields that it lacks", "[store]") {
+  const auto blocks_read = [](const trial& asked, bool with_format) {
+    prng random(Catch::rngSeed());
+    std::map<std::uint64_t, std::string> formats;
+    for (std::uint64_t pod = 0; with_format && pod < 12; ++pod) formats[pod] = "nginx-error";
+    varied_store store(random, false, false, {}, formats);
+    return trial_query(asked, store.erased()).run(store.open(), {}).stats.blocks_read;
+  };
+  for (const trial& asked : {trial{trial_kind::counts, {{"by", "level"}}},
+                             trial{trial_kind::lines, {{"where", "status=418"}}}}) {
+    CHECK(blocks_read(asked, true) == blocks_read(asked, false));
+  }
+  const trial by_upstream{trial_kind::lines, {{"where", "upstream=nowhere.example.com"}}};
+  CHECK(blocks_read(by_upstream, true) > blocks_read(by_upstream, false));
+}
 
 TEST_CASE("shortcuts: every shortcut is used, and none changes the result of any kind of query",
           "[store]") {

@@ -31,12 +31,14 @@ class varied_store {
 
   // With `awkward_labels`, some streams have unknown labels, several label sets or CSV columns. If
   // `only` is given, all blocks in the files have that encoding, and no record has a line feed.
+  // `formats` gives the log formats of some pods.
   varied_store(prng& random, bool awkward_labels, bool with_erasure,
-               std::optional<service_files::encoding> only = {})
+               std::optional<service_files::encoding> only = {},
+               const std::map<std::uint64_t, std::string>& formats = {})
       : random_(random), only_(only) {
     REQUIRE(disk_.make_dirs("/s"));
     do {
-      labels_ = make_pod_labels(random, services, awkward_labels);
+      labels_ = make_pod_labels(random, services, awkward_labels, formats);
     } while (awkward_labels && !has_every_awkward_case(labels_));
     write_by_service(next_hour(), true);
     write_by_time(next_hour(content::one_topic), false);

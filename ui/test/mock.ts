@@ -39,6 +39,7 @@ export interface Line {
   continuation?: boolean;
   labels?: Record<string, string>;
   fields?: { level: string };
+  format_fields?: Record<string, string>;
 }
 
 type Stored = Line & { ulid: string; time: string };

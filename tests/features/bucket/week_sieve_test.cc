@@ -172,6 +172,22 @@ TEST_CASE(
   CHECK(tally.by_week < tally.by_own_filters + tally.by_own_filters / 10);
 }
 
+TEST_CASE("L14: a weekly index keeps the blocks whose log format may provide a field") {
+  week_world w;
+  for (std::uint64_t hour = 0; hour < 16; ++hour) {
+    stream_labels labels;
+    labels.add(1, hour == 3 ? one_label("oklog.format", "postgresql") : one_label("host", "web1"));
+    w.add(hour, blocks_with_ids(w.world.random(), 8, 4, false), labels);
+  }
+  w.build();
+  const std::string absent = random_hex(w.world.random());
+  CHECK(w.blocks_left({{"where", "trace=" + absent}}) < 8);
+  const std::size_t with_label = w.blocks_left({{"where", "statement=" + absent}});
+  CHECK(with_label >= 8);
+  CHECK(with_label < 16);
+  CHECK(w.blocks_left({{"where", "statement=" + absent}, {"log_format", "postgresql"}}) == 16 * 8);
+}
+
 TEST_CASE(
     "weeks: in a search for an ID, each row read from the weekly index eliminates about half of "
     "the remaining blocks") {

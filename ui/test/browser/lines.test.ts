@@ -280,6 +280,16 @@ test("lines: an expanded line shows a table of its fields, and each field can be
   await w.close();
 });
 
+test("lines: an expanded line shows the fields of its log format before the fields that they hide", async () => {
+  mock.holds({ line: "statement: update t set user=7 n=2", format_fields: { user: "shop", n: "2" } });
+  const w = await Watched.open(browser, home);
+  await w.page.locator(".row .line").first().click();
+  await w.page.locator(".fields tr").last().waitFor();
+  assert.deepEqual(await w.page.locator(".fields :is(th, .value)").allTextContents(), ["topic", "web", "user", "shop", "n", "2", "user", "7"]);
+  assert.equal(mock.last().get("format_fields"), "1");
+  await w.close();
+});
+
 test("lines: a line with thousands of fields renders only the visible ones, and any field can be found", async () => {
   const fields = Array.from({ length: 5000 }, (_, i) => [`field_${i}`, `value ${i}`]);
   mock.holds({ line: JSON.stringify(Object.fromEntries(fields)) });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { decodeBytes, parseLine } from "../../src/node/record.ts";
+import { valueOf } from "../../src/state/line_values.ts";
 
 const head =
   '{"ulid":"01JD0000000000000000000000","time":"2026-11-21T03:04:05.678Z","topic":"web",';
@@ -25,6 +26,14 @@ test("record: it knows its labels where the node does", () => {
     ["host", "web1"],
     ["source", "/a b"],
   ]);
+});
+
+test("record: a line's value comes from its log format before its text, but after its labels", () => {
+  const fields = '"labels":{"host":"db1"},"format_fields":{"user":"shop","host":"other"},';
+  const p = parseLine(head + fields + '"line":"statement: update t set user=7 n=2"}');
+  assert.equal(p.kind, "record");
+  const values = ["user", "host", "n"].map((name) => p.kind === "record" && valueOf({ ...p.record, key: 1 }, name));
+  assert.deepEqual(values, ["shop", "db1", "2"]);
 });
 
 test("record: bytes that are not UTF-8 keep their value and their place", () => {
