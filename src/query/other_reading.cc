@@ -54,7 +54,9 @@ std::string wider_condition(const field_condition& c) {
                             grammar::in_search_quotes(*c.only_value());
   wide_searches any{label, search_for_run(c.words())};
   // A format's value, such as a duration with its unit, need not appear in the line.
-  if (c.name().may_have_format()) any.push_back("label." + std::string(format_label) + "=*");
+  for (const std::string_view label_name : format_labels) {
+    if (c.name().may_have_format()) any.push_back("label." + std::string(label_name) + "=*");
+  }
   return search_for_any(any);
 }
 

@@ -108,8 +108,11 @@ format_choice format_choice::forced(format_ptr format) {
 
 const log_format* format_choice::format_of(const label_set* labels) const {
   if (is_forced_) return forced_.get();
-  const std::string* const name = labels != nullptr ? labels->find(format_label) : nullptr;
-  return name != nullptr ? known_.find(*name).get() : nullptr;
+  if (labels == nullptr) return nullptr;
+  for (const std::string_view label_name : format_labels) {
+    if (const std::string* const name = labels->find(label_name)) return known_.find(*name).get();
+  }
+  return nullptr;
 }
 
 bool format_choice::has_field(const label_set* labels, std::string_view name) const {

@@ -27,7 +27,9 @@ block_set week_question::decided_by_text(const field_name& name, const block_set
   }
   block_set decided = columns;
   if (name.asks_labels()) keep_unlabelled_(name.name(), decided);
-  if (name.may_have_format()) keep_unlabelled_(std::string(format_label), decided);
+  for (const std::string_view label_name : format_labels) {
+    if (name.may_have_format()) keep_unlabelled_(std::string(label_name), decided);
+  }
   return decided;
 }
 
