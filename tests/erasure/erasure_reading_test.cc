@@ -4,6 +4,7 @@
 
 #include "oklog/erasure/erasure_question.h"
 #include "oklog/erasure/erasure_set.h"
+#include "oklog/query/formats/definitions.h"
 
 namespace oklog {
 namespace {
@@ -28,6 +29,29 @@ bool is_still_asked(parameters question) {
 }
 
 }  // namespace
+
+TEST_CASE("E21: an erasure uses only the log formats that were saved with it", "[erasure]") {
+  const labels_ptr labels =
+      std::make_shared<const label_set>(std::vector<label>{{"oklog.format", "postgresql"}});
+  const record_view line{ulid::make(1, 1, 1), "db",
+                         "2020-01-02 09:00:01.000 UTC [7] LOG:  duration: 1200.5 ms", false,
+                         &labels};
+  const auto erases_line = [&line](const parameters& question) {
+    return erasure_query(question, ulid_min, ulid_max).value().where.decide(line) == wanted::yes;
+  };
+  erasure_request request = parse_erasure_request({{"where", "duration>1s"}}, wall_time()).value();
+  const parameters without_formats = question_to_save(request);
+  CHECK_FALSE(erases_line(without_formats));
+
+  request.definitions = definitions_used_by(request.asked);
+  const parameters with_formats = question_to_save(request);
+  CHECK(erases_line(with_formats));
+  CHECK(is_still_asked(with_formats));
+  CHECK(question_flags(with_formats) == question_flags(without_formats));
+  // A node that ignores the definitions expects another mark, and so stops the erasure.
+  CHECK(with_formats.back() != without_formats.back());
+  CHECK_FALSE(parse_erasure_request({{"q", "a"}, with_formats.at(1)}, wall_time()));
+}
 
 TEST_CASE(
     "E19: an erasure is not tied to an oklog version if all versions interpret its query the same "

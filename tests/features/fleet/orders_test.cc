@@ -196,3 +196,17 @@ TEST_CASE("orders: instructions for agents round-trip through JSON, and invalid 
     CHECK(none.error().code == errc::corruption);
   }
 }
+
+TEST_CASE("orders: an older or outdated node does not take an agent's log formats away") {
+  orders current;
+  current.formats = {R"({"name":"shop"})"};
+  current.formats_version = 2;
+  CHECK(parse_orders(to_json(current)).value() == current);
+  CHECK(merged({}, current) == current);
+  orders removed;
+  CHECK(merged(current, removed) == current);
+  removed.formats_version = 1;
+  CHECK(merged(current, removed) == current);
+  removed.formats_version = 3;
+  CHECK(merged(current, removed) == removed);
+}

@@ -28,10 +28,11 @@ PRINT_DATA = {
     "standing add": "copy -replace -q oom http://{api}/SECRET", "standing list": "", "standing show": "copy",
     "keep": "", "config export": "", "drop add": "noise -search noise -dry-run -anyway", "drop list": "",
     "erase": "-q tea -dry-run", "erase list": "", "status": "", "health": "", "members": "", "verify": "-fast",
-    "backup": "{segment}.backup",
+    "backup": "{segment}.backup", "formats list": "", "formats show": "redis",
     "segment": "{segment}", "cat": "{segment}", "token": "grafana -may read"}
 NEED_MORE_THAN_A_NODE = {"stream", "keep remove", "drop remove", "erase end", "bucket", "bucket adopt", "bucket accept-loss",
-                         "bucket erase-versions", "config apply", "restore resume"}
+                         "bucket erase-versions", "config apply", "restore resume", "formats add", "formats remove",
+                         "formats test"}
 PRINT_NO_DATA = {
     "mcp", "forward", "import", "transfer", "testsvc", "ingeststore", "ingest", "store", "drain", "forget", "tls",
     "members remove", *(f"case {word}" for word in "close remove export key".split()),

@@ -44,6 +44,8 @@ USED = {
     "case key {file}": CONNECTION,
     **{f"drop {action}": f"{CONNECTION} json" for action in ("list", "remove a")},
     **{f"erase {action}": f"{CONNECTION} json" for action in ("list", f"end {ID}")},
+    **{f"formats {action}": f"{CONNECTION} json" for action in ("list", "show a", "add {file}", "remove a")},
+    "formats test {file}": "json format formats",
     "keep remove a": f"{CONNECTION} json remove dry-run anyway",
     **{f"bucket {action}": f"{CONNECTION} json" for action in ("accept-loss", "erase-versions")},
     f"bucket adopt {ID}": f"{CONNECTION} json former",

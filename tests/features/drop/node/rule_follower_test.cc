@@ -92,6 +92,24 @@ TEST_CASE(
   CHECK(c.get(0, "/store/query?format=raw") == "noise 1\n");
 }
 
+TEST_CASE("K59: a rule that depends on log formats is rejected until all nodes support them",
+          "[node]") {
+  dropping_nodes c(2);
+  c.config[1].reads &= ~cluster::log_formats_format;
+  c.begin_with_rule();
+  const std::string terms = "&search=client%3D10.0.0.1&anyway=1";
+  CHECK(c.world.run(c.change(http::method::put, terms)) == 200);
+  CHECK(c.world.run(c.change(http::method::put, terms + "&log_format=sshd")) == 400);
+  REQUIRE(c.post(0, "/ingest/lines?label.oklog.format=sshd", "a line\n") / 100 == 2);
+  CHECK(c.world.run(c.change(http::method::put, terms)) == 400);
+  CHECK(c.world.run(c.change(http::method::put, terms + "&log_format=none")) == 200);
+  c.stop(1);
+  c.config[1].reads = cluster::all_formats;
+  REQUIRE(c.start(1));
+  c.world.run_for(20s);
+  CHECK(c.world.run(c.change(http::method::put, terms)) == 200);
+}
+
 TEST_CASE("K30: a separate rate limit for each field value is rejected until all nodes support it",
           "[node]") {
   dropping_nodes c(2);
