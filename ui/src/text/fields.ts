@@ -15,11 +15,21 @@ export function fieldsOf(text: string): Field[] {
   return out;
 }
 
-// Adds the fields of an inner line that a shipper has wrapped in a field. Their offsets refer to the inner line.
-export function withWrapped(own: readonly Field[]): Field[] {
+// Adds `url_path`, which is the path of a request without its query.
+function withUrlPath(fields: readonly Field[]): Field[] {
+  const [path, other] = fields.filter((f) => f.name === "path");
+  const has = (name: string) => fields.some((f) => f.name === name);
+  if (!path || path.value === null || other || !has("method") || has("url_path")) return [...fields];
+  return [...fields, { ...path, name: "url_path", value: path.value.replace(/\?.*/s, ""), keys: [] }];
+}
+
+// Adds `url_path` and the fields of an inner line that a shipper has wrapped in a field. The offsets of those fields
+// refer to the inner line.
+export function withWrapped(written: readonly Field[]): Field[] {
+  const own = withUrlPath(written);
   const taken = (name: string) => own.some((f) => `${f.name}.`.startsWith(`${name}.`));
   const inner = (wrapper: Field) =>
-    fieldsOf(wrapper.value ?? "").map((f) => (taken(f.name) ? { ...f, name: `${wrapper.name}.${f.name}` } : f));
+    withUrlPath(fieldsOf(wrapper.value ?? "")).map((f) => (taken(f.name) ? { ...f, name: `${wrapper.name}.${f.name}` } : f));
   return [...own, ...own.filter(wrapsLine).flatMap(inner)];
 }
 

@@ -62,3 +62,11 @@ test("fields found in the message of a JSON line are listed after the JSON field
   const all = withWrapped(fieldsOf('{"host":{"name":"web1"},"message":"host=shop status=502","note":"a=1"}'));
   assert.deepEqual(all.slice(3).map((f) => `${f.name}=${f.value}`), ["message.host=shop", "status=502"]);
 });
+
+test("fields: a request has the field url_path, which omits the query", () => {
+  const urlPaths = (text: string) => withWrapped(fieldsOf(text)).filter((f) => f.name === "url_path").map((f) => f.value);
+  assert.deepEqual(urlPaths('10.0.0.7 - - [10/Oct/2026:13:55:36 +0000] "GET /pay?a=1 HTTP/1.0" 200 -'), ["/pay"]);
+  assert.deepEqual(urlPaths('{"log":"method=GET path=/pay?a"}'), ["/pay"]);
+  assert.deepEqual(urlPaths("method=GET path=/pay url_path=/own"), ["/own"]);
+  assert.deepEqual(urlPaths("opened path=/var/log/a"), []);
+});
