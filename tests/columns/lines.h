@@ -31,10 +31,11 @@ inline constexpr std::array structured_styles{
 
 // Returns every field name that `line_style::hostile` can generate, plus some that it cannot.
 inline std::vector<std::string> hostile_names() {
-  return {"a",     "b",    "c",   "a.b",  "a.b.c",  "b.c",   "a.a",       "a.c",     "b.a",
-          "level", "msg",  "log", "s",    "Level",  "x y",   "log.level", "q\"t",    "a[]",
-          "",      "host", "app", "pid",  "client", "user",  "method",    "path",    "protocol",
-          "bytes", "a.",   "k1",  "id.a", "status", "agent", "referer",   "message", "nosuch"};
+  return {"a",      "b",       "c",        "a.b",    "a.b.c",   "b.c",   "a.a",    "a.c",
+          "b.a",    "level",   "msg",      "log",    "s",       "Level", "x y",    "log.level",
+          "q\"t",   "a[]",     "",         "host",   "app",     "pid",   "client", "user",
+          "method", "path",    "protocol", "bytes",  "a.",      "k1",    "id.a",   "status",
+          "agent",  "referer", "message",  "nosuch", "url_path"};
 }
 
 // Prepends enough regular lines that the encoder accepts the text, even if it has to store many of

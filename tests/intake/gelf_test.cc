@@ -111,6 +111,9 @@ TEST_CASE("gelf: a library's level is appended if the message would otherwise ov
     return one_gelf(R"({"level":3,"short_message":")" + message + "\"" + more + "}").text;
   };
   CHECK(text_of("Note: failed") == "Note: failed sent_level=error");
+  // The text must not depend on the level that version 6 of the field rules infers from a trace.
+  CHECK_THAT(text_of(R"(could not set level='info' here\ngoroutine 1 [running]:)"),
+             Catch::Contains(" sent_level=error"));
   CHECK(text_of(R"(reply: {\"level\":\"info\"})") == R"(reply: sent_level=error {"level":"info"})");
   for (const char* const unchanged : {"Error: failed", "12:00:00 INFO paid", "level=info msg=a"}) {
     CHECK(text_of(unchanged) == unchanged);

@@ -156,6 +156,7 @@ std::string listed_fields_of(std::string_view line) {
   field_reader reader;
   std::string text;
   for (const text_field& f : reader.all(line)) {
+    if (f.name == url_path_field) continue;
     text.append(text.empty() ? "" : " ").append(f.name).append("=").append(f.value);
   }
   return text;
@@ -182,6 +183,7 @@ TEST_CASE(
   for (std::size_t i = 0; i < rows.size(); i += 2) {
     INFO(rows[i]);
     CHECK(listed_fields_of(rows[i]) == trim(rows[i + 1]));
+    CHECK(value_in_line("url_path", rows[i]) == without_url_query(value_in_line("path", rows[i])));
     const std::string status = value_in_line("status", rows[i + 1]);
     CHECK(value_in_line("status", rows[i]) == status);
     CHECK(value_in_line("status", as_container_line(rows[i])) == status);

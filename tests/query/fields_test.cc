@@ -185,7 +185,7 @@ TEST_CASE("Fields are extracted from access logs") {
   CHECK(
       fields_in(line) ==
       "client=1.2.3.4 user=ann method=GET path=/a b?c=1 protocol=HTTP/1.1 status=200# bytes=2326# "
-      "agent=Mozilla/5.0 (X11) rt=0.5#");
+      "agent=Mozilla/5.0 (X11) rt=0.5# url_path=/a b");
   CHECK(value_in("referer", line) == "-");
   CHECK(value_in("status", "1.2.3.4 - - [20/Dec/2026:10:00:00 +0000] \"-\" 408 -") == "408");
   CHECK(value_in("status", "a [b] \"c\" 200") == "-");

@@ -4,6 +4,7 @@
 
 #include "oklog/query/sought_shapes.h"
 #include "oklog/store/select.h"
+#include "store/scan/kept_shapes.h"
 #include "store/scan_world.h"
 #include "store/store_world.h"
 
@@ -191,7 +192,7 @@ TEST_CASE(
   store.world.verify_segments();
   REQUIRE(store.world.open(store.disk));
   const segment_ptr segment = store.world.log().live().front();
-  REQUIRE(segment->footer.shapes.rules == shape_rules);
+  REQUIRE(segment->footer.shapes.rules == kept_shapes_version);
   CHECK(store.seek("oh no").blocks.empty());
   const selection rare = store.seek(shop_warning("certificate expires now 1"));
   REQUIRE(rare.blocks.size() == 1);
@@ -204,7 +205,7 @@ TEST_CASE(
   SECTION("later merges keep storing patterns even if no further pattern query is run") {
     REQUIRE(store.world.consume(test::lines(test::first_ms + 5, 1, 10, "shop")));
     store.merge();
-    CHECK(store.world.log().live().front()->footer.shapes.rules == shape_rules);
+    CHECK(store.world.log().live().front()->footer.shapes.rules == kept_shapes_version);
   }
   SECTION("no block is skipped if the stored pattern table is damaged") {
     store.disk.bit_flip("/store/" + segment->name, segment->footer.shapes.offset + 5);

@@ -42,7 +42,8 @@ class varied_store {
     } while (awkward_labels && !has_every_awkward_case(labels_));
     write_by_service(next_hour(), true);
     write_by_time(next_hour(content::one_topic), false);
-    REQUIRE(write_by_time(next_hour(content::one_pattern), true).shapes.rules == shape_rules);
+    REQUIRE(write_by_time(next_hour(content::one_pattern), true).shapes.rules ==
+            kept_shapes_version);
     write_with_duplicates(next_hour());
     write_side_by_side(next_hour());
     write_with_queue(next_hour());

@@ -3,6 +3,7 @@
 #include "features/drop/dropper.h"
 
 #include "oklog/base/text.h"
+#include "oklog/query/shape.h"
 
 namespace oklog::drop {
 namespace {
@@ -90,6 +91,18 @@ TEST_CASE("K58: a drop rule saved by version 0.6.0 samples by the former name of
   CHECK(kept_by_saved_rule(what, {"paid"}, unit) == "paid\n");
   what.reading = inferred_service_rules;
   CHECK(kept_by_saved_rule(what, {"paid"}, unit).empty());
+}
+
+TEST_CASE("drop: a rule saved by version 0.6.0 keeps the entries that only version 6 matches") {
+  const std::string java = "Jan 02, 2027 7:01:22 AM Billing main\nINFO: Posted";
+  const std::vector<std::string> lines{java, "INFO: Posted", "GET /health?a 200 3ms"};
+  const std::string by_pattern = "_pattern=" + format(id_of_shape(shape_of("INFO: Posted")));
+  for (const std::string& condition : {std::string("level=info"), by_pattern}) {
+    const std::string search = condition + " OR url_path=/health";
+    CHECK(kept_by_saved_rule({.search = search, .reading = 5}, lines) ==
+          java + "\nGET /health?a 200 3ms\n");
+    CHECK(kept_by_saved_rule({.search = search, .reading = field_rules}, lines).empty());
+  }
 }
 
 }  // namespace oklog::drop

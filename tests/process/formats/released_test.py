@@ -11,6 +11,7 @@ import oklog
 import released
 import released_archive
 import released_backup
+import released_entries
 import released_formats
 import released_levels
 import released_reading
@@ -90,6 +91,9 @@ class Stored(Case):
 
     def test_the_levels_and_clients_that_version_0_5_0_stored_are_not_used(self):
         released_levels.check(self, self.opened(released.RELEASED / "3bd252b7" / released_levels.LEVELS))
+
+    def test_the_entries_that_version_0_6_0_stored_get_their_levels_and_keep_their_pattern_ids(self):
+        released_entries.check(self, self.opened(released.RELEASED / "2ed61de4" / released_entries.ENTRIES))
 
     def test_the_template_blocks_of_version_0_6_0_can_be_searched_and_restored(self):
         data = released.RELEASED / "2ed61de4" / released_templates.TEMPLATES
