@@ -14,6 +14,7 @@
 #include "oklog/api/loss_notices.h"
 #include "oklog/env/task_group.h"
 #include "oklog/input/files.h"
+#include "oklog/input/journal_lookup.h"
 #include "oklog/input/lines.h"
 #include "oklog/input/machine.h"
 #include "oklog/loss/log.h"
@@ -294,6 +295,36 @@ const loss_scenario skipped("file_skipped", [] {
   using namespace std::string_literals;
   agent_machine m(private_line(1) + "a\0b\0c\0"s);
   return m.status_with("/var/log/app.log: the file does not contain text");
+});
+
+const loss_scenario not_followed("file_not_followed", [] {
+  agent_machine m;
+  m.write("/var/log/access.txt", private_line(1));
+  m.world.run_for(1h);
+  m.follow({.paths = {"/var/log/**/*.log"}, .is_system = true});
+  CHECK(m.reported().empty());
+  m.write("/var/log/access.txt", private_line(2));
+  m.world.run_for(6min);
+  return m.status_with("/var/log/access.txt is a growing text file");
+});
+
+const loss_scenario copies_journal("file_copies_journal", [] {
+  agent_machine m;
+  bool is_in_journal = false;
+  const auto journal = std::make_shared<system_journal>();
+  journal->contains = [&is_in_journal](const auto&, auto&) { return is_in_journal; };
+  m.write(app_log, private_line(1));
+  m.follow({.paths = {"/var/log/**/*.log"}, .is_system = true, .journal = journal});
+  // A file that differed from the journal is compared again only after ten minutes.
+  is_in_journal = true;
+  m.write(app_log, private_line(2));
+  m.world.run_for(11min);
+  m.write(app_log, private_line(3));
+  m.world.run_for(1min);
+  CHECK(m.spool.kept.texts().size() == 2);
+  const json status = m.status_with("-system skips /var/log/app.log");
+  m.stop();
+  return status;
 });
 
 const loss_scenario too_old("file_too_old", [] {
