@@ -57,6 +57,13 @@ class ServiceNames(AgentCase):
         labels = self.stored(self.n, "refused")["labels"]
         self.assertEqual((labels["oklog.service"], labels["oklog.added"]), ("nginx", "oklog.service"))
 
+    def test_k58_a_format_names_the_service_of_a_file_in_any_directory(self) -> None:
+        now = time.strftime("%Y/%m/%d %H:%M:%S", time.gmtime())
+        line = f"{now} [error] 102#102: *223 connect() failed (111: Connection refused) while connecting to upstream"
+        self.write("shop/error.log", line)
+        self.follow(1)
+        self.assertEqual(self.services(), {line: "nginx"})
+
     def test_k58_a_label_or_a_topic_that_names_the_service_wins(self) -> None:
         inputs = {"app": "labels: {app: front}", "job": "labels: {job: edge}", "topic": "topic: web", "team": "labels: {team: a}"}
         config = "".join(f"- {{path: '{self.write(f'nginx/{name}.log', name)}', {keys}}}\n" for name, keys in inputs.items())
