@@ -46,10 +46,11 @@ class ServerChanges(oklog.Case):
         return lines
 
     def test_each_failed_unit_is_one_finding_unless_it_was_stopped_or_always_fails(self) -> None:
-        events = [(600, "app@1", CRASH), (300, "app@1", CRASH), (900, "app@2", EXIT), (700, "billing", STOP),
+        events = [(600, "app@1", EXIT), (300, "app@1", CRASH), (900, "app@2", EXIT), (700, "billing", STOP),
                   *((ago, "myapp@1", EXIT) for ago in HISTORY[::15])]
         lines = [(ago, f"{unit}.service: {text}") for ago, unit, texts in events for text in texts]
         self.write("web.log", ((ago, "INFO served") for ago in HISTORY))
+        self.write("mail.log", [(620, "INFO the configuration was reloaded")])
         self.write("syslog", ((ago, "web1 systemd[1]: " + text) for ago, text in lines))
         journal = pathlib.Path(self.where, "system.journal")
         journald.append(str(journal), [
@@ -61,6 +62,7 @@ class ServerChanges(oklog.Case):
             self.assertEqual([(f["kind"], f["service"], f["title"], f["lines"]) for f in report["findings"]],
                              [("failed", "app@1", "crashed", 4 * copies), ("failed", "app@2", "failed", 2 * copies)])
             self.assertEqual(report["new_errors"], [])
+            self.assertEqual(report["findings"][0]["just_before"], [])
             self.assertIn("SEGV", report["findings"][0]["summary"])
             self.assertTrue(all("app@1.service" in line for line in self.lines_of(report["findings"][0])))
             if copies == 1:

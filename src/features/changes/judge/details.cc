@@ -77,10 +77,21 @@ std::string pattern_if_truncated(const candidate& c, const probed_line& line) {
   return shape == shapes.end() ? "" : shown_shape(shape->text);
 }
 
+// A unit may have exited with an error before it crashed, but the crash is the better example.
+const probed_line& example_line(const finding& f, const std::vector<probed_line>& lines) {
+  if (f.kind != finding_kind::failed) return lines.front();
+  const auto crash = std::ranges::find_if(lines, [](const probed_line& line) {
+    const std::optional<unit_event> event = unit_event_in(line.text);
+    return event && event->kind == unit_event_kind::kill;
+  });
+  return crash == lines.end() ? lines.front() : *crash;
+}
+
 }  // namespace
 
 probe probe_for_details(const candidate& c) {
   probe p = probe_of(c.facts.choice);
+  if (c.facts.kind == finding_kind::failed) p.lines_kept = probe_lines_max;
   // The level filter does not change the result, but it avoids reading other lines.
   if (c.facts.level >= line_level::warn && !c.facts.pattern.empty()) {
     p.where.push_back("level>=" + std::string(name(c.facts.level)));
@@ -91,7 +102,7 @@ probe probe_for_details(const candidate& c) {
 void add_details(candidate& c, const probe_counts& seen) {
   if (seen.first_lines.empty()) return;
   finding& f = c.facts;
-  f.example = seen.first_lines.front().text;
+  f.example = example_line(f, seen.first_lines).text;
   if (f.trace.empty()) f.trace = pattern_if_truncated(c, seen.first_lines.front());
   // A line that begins with an exception is an error, even if it does not state a level.
   if (c.newness != novelty::known && c.gravity >= line_level::error) f.level = c.gravity;

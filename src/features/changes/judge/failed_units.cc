@@ -58,12 +58,13 @@ std::optional<shift> unusual_failures(const scene& all, const span_sums& failure
   return shift{.spans = spans, .usual = all.times.usual, .lines = failures.in(spans), .over = true};
 }
 
-std::string unit_event_patterns(const unit_history& history, stretch spans) {
+std::string unit_event_patterns(std::string_view unit, const unit_history& history, stretch spans) {
   std::set<pattern_id> ids;
   for (const service_counts* reporter : history.reporters) {
     for (const shape_counts& shape : reporter->shapes) {
-      if (may_be_unit_event(shape.text) && span_sums(shape.lines).in(spans) > 0)
-        ids.insert(shape.id);
+      if (!may_be_unit_event(shape.text) || span_sums(shape.lines).in(spans) == 0) continue;
+      const std::optional<unit_event> named = unit_event_in(shape.text);
+      if (!named || named->unit == unit) ids.insert(shape.id);
     }
   }
   std::string list;
@@ -82,14 +83,14 @@ candidate failed_unit_candidate(const scene& all, std::string_view unit,
   const bool was_killed = span_sums(history.kills).in(change.spans) > 0;
   f.level = c.gravity = was_killed ? line_level::fatal : line_level::error;
   for (const service_counts* reporter : history.reporters) f.reporters.push_back(reporter->name);
-  const std::string patterns = unit_event_patterns(history, change.spans);
+  const std::string patterns = unit_event_patterns(unit, history, change.spans);
   if (!patterns.empty()) f.choice.where.push_back("_pattern=" + patterns);
   f.choice.search = search_for_unit(unit);
   return c;
 }
 
-// Accepts the services "redis" and "/var/log/redis/redis.log" for the unit "redis-server", and
-// "mysql" for "mariadb".
+}  // namespace
+
 bool is_service_of_unit(std::string_view service, std::string_view unit) {
   if (unit.starts_with("mariadb") && is_service_of_unit(service, "mysql")) return true;
   const std::vector<std::string_view> parts = split(service, '/');
@@ -99,8 +100,6 @@ bool is_service_of_unit(std::string_view service, std::string_view unit) {
            (unit.size() == part.size() || !is_letter(unit[part.size()]));
   });
 }
-
-}  // namespace
 
 std::vector<candidate> find_failed_units(const scene& all) {
   std::map<std::string_view, unit_history> units;

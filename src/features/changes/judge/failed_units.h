@@ -9,6 +9,9 @@ namespace oklog::changes {
 
 // Returns at most one candidate for each unit.
 std::vector<candidate> find_failed_units(const scene& all);
+// Accepts the services "redis" and "/var/log/redis/redis.log" for the unit "redis-server", and
+// "mysql" for "mariadb".
+bool is_service_of_unit(std::string_view service, std::string_view unit);
 // Returns true if `c` describes the same event as `failed`, which is a failed unit, or its effects
 // on the unit's own lines.
 bool belongs_to_failure(const candidate& c, const candidate& failed);

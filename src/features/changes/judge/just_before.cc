@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "features/changes/judge/clues.h"
+#include "features/changes/judge/failed_units.h"
 #include "features/changes/line_heading.h"
 #include "oklog/base/text.h"
 
@@ -163,7 +164,10 @@ double interest_for(const sighting& seen, const finding& f, duration step) {
   }
   if (e.service == f.service && (seen.pattern == f.pattern || e.example == f.example)) return 0;
   if (e.service == f.service && seen.is_error) return 0;  // It is part of the same failure.
-  const bool related = concerns_finding(e, f);
+  const bool is_unit = f.kind == finding_kind::failed;
+  const bool related =
+      concerns_finding(e, f) || (is_unit && is_service_of_unit(e.service, f.service));
+  if (is_unit && !related) return 0;  // Other programs' lines rarely explain a crash.
   if (ahead > (related ? related_line_within : any_event_within)) return 0;
   return seen.interest + (related ? relation_interest : 0);
 }
