@@ -214,6 +214,20 @@ TEST_CASE("journal formats: an entry's format comes from its program, its line o
   CHECK(first_label(redis, format_label, {labelled}) == "django");
 }
 
+TEST_CASE("journal formats: after many other lines, only a program's known formats are tried",
+          "[input]") {
+  written_journal journal;
+  const std::string redis = "81:M 02 Jan 2027 12:43:05.901 * Ready to accept connections";
+  journal.print(39, redis);
+  for (std::size_t i = 0; i < recognition_lines_max; ++i) journal.print(39, "hello");
+  journal.print(39, "Internal Server Error: /pay");
+  journal.print(39, redis);
+  const std::vector<journal_event> events = read_journal(journal, {rule_with("none")});
+  CHECK(events.at(events.size() - 2).record.from->labels->find(format_label) == nullptr);
+  CHECK(events.back().record.from == events.front().record.from);
+  CHECK(events.back().record.from->labels->find(format_label) != nullptr);
+}
+
 TEST_CASE("journal services: a unit's name wins over that of an interpreter or a script",
           "[input]") {
   const auto service = [](const std::string& unit, const std::string& program,

@@ -52,10 +52,35 @@ journal_formats::known_program& journal_formats::program_of(const journal_entry&
   std::string names(source);
   names.append(1, ' ').append(entry.find("SYSLOG_IDENTIFIER"));
   names.append(1, ' ').append(entry.find("CONTAINER_NAME"));
-  if (const auto known = programs_.find(names); known != programs_.end()) return known->second;
+  // A restarted service or container may write another format.
+  std::string key = names;
+  key.append(entry.find("_STREAM_ID")).append(entry.find("CONTAINER_ID"));
+  if (const auto known = programs_.find(key); known != programs_.end()) return known->second;
   if (programs_.size() >= journal_programs_max) programs_.clear();
-  known_program program{format_recognizer(settings_.formats, names)};
-  return programs_.emplace(std::move(names), std::move(program)).first->second;
+  known_program program{format_recognizer(settings_.formats, names), names};
+  for (const format_ptr& format : settings_.formats.all()) {
+    if (format->is_hinted_by(names)) program.likely_formats.push_back(format);
+  }
+  return programs_.emplace(std::move(key), std::move(program)).first->second;
+}
+
+// Comparing every line with every format would add about a quarter to the agent's CPU time.
+format_ptr journal_formats::recognize(known_program& program, std::string_view line) {
+  std::size_t fitting = 0;
+  format_ptr found;
+  for (const format_ptr& format : program.likely_formats) {
+    const line_fit fit = format->fit(line);
+    if (fit.fits != line_fit::role::begins_entry) continue;
+    if (fit.common && !format->is_hinted_by(program.names)) continue;
+    ++fitting;
+    found = format;
+  }
+  if (fitting == 1 || (fitting == 0 && program.searches >= recognition_lines_max)) return found;
+  ++program.searches;
+  format_recognizer recognizer = program.unused_recognizer;
+  found = recognizer.add(line);
+  if (found && fitting == 0) program.likely_formats.push_back(found);
+  return found;
 }
 
 journal_format journal_formats::choose(const journal_rule& rule, std::size_t number,
@@ -67,8 +92,7 @@ journal_format journal_formats::choose(const journal_rule& rule, std::size_t num
   bool has_format = false;
   if (chosen.label.empty()) {
     known_program& program = program_of(entry, source);
-    recognizer_ = program.unused_recognizer;
-    chosen.splitting = recognizer_->add(message.substr(0, message.find('\n')));
+    chosen.splitting = recognize(program, message.substr(0, message.find('\n')));
     if (chosen.splitting) chosen.label = chosen.splitting->name();
     program.has_format = program.has_format || chosen.splitting != nullptr;
     has_format = program.has_format;

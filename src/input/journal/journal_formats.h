@@ -1,13 +1,13 @@
 // Chooses the log format of each journal entry, and the rule by which it is joined with the next
 // entries. This code does no I/O.
 //
-// An entry's format depends only on that entry, and not on where reading began. The format's label
-// is part of the record's ID, which must be the same whenever the entry is read again (rule K57).
+// An entry gets a format only if its own line identifies one, so that the result hardly depends on
+// where reading began. The format's label is part of the record's ID, which must be the same when
+// the entry is read again (rule K57).
 #pragma once
 
 #include <functional>
 #include <map>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -47,16 +47,20 @@ class journal_formats {
  private:
   struct known_program {
     format_recognizer unused_recognizer;
-    bool has_format = false;  // True once any of the program's lines had a format.
+    std::string names;  // The hint for the recognizer.
+    // The formats that the names suggest, and those that earlier lines had.
+    std::vector<format_ptr> likely_formats = {};
+    std::size_t searches = 0;  // The number of lines that were compared with all formats.
+    bool has_format = false;   // True once any of the program's lines had a format.
   };
 
   std::string_view given_format(const journal_rule& rule) const;
   known_program& program_of(const journal_entry& entry, std::string_view source);
+  static format_ptr recognize(known_program& program, std::string_view line);
 
   journal_settings settings_;
   std::vector<record_starts> starts_;  // Has one element for each rule.
   std::map<std::string, known_program, std::less<>> programs_;
-  std::optional<format_recognizer> recognizer_;
 };
 
 }  // namespace oklog::input

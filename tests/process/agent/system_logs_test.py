@@ -93,6 +93,7 @@ class SystemLogs(oklog.Case):
             self.assertEqual(self.texts("-where", "level>=error", "-where", "service_name=" + service), [text])
         self.assertEqual(self.texts("-where", "service_name=python3"), [expected["api"]])
         self.end(process)
+        self.usec += 2 * 10**6  # The agent has waited this long before it ended the traces.
         self.log([("the end", API)])
         self.agent(spool="another")
         self.wait_for("the end")
@@ -112,11 +113,13 @@ class SystemLogs(oklog.Case):
         self.assertCountEqual(self.texts(), expected)
 
     def test_the_messages_of_sshd_and_systemd_have_fields(self):
-        self.log([("Failed password for root from 10.0.0.7 port 22 ssh2", {"SYSLOG_IDENTIFIER": "sshd", "_PID": 7, "_UID": 0}),
+        self.log([("Failed password for root from 10.0.0.7 port 22 ssh2", {"SYSLOG_IDENTIFIER": "sshd", "_PID": 7}),
+                  ("Server listening on :: port 22.", {"SYSLOG_IDENTIFIER": "sshd", "_PID": 7, "_UID": 0}),
                   ("api.service: Failed with result 'signal'.",
                    {"SYSLOG_IDENTIFIER": "systemd", "_PID": 1, "UNIT": "api.service"})])
         self.agent("-journal.fields", "_UID")
-        oklog.until(lambda: len(self.texts()) == 2, "both entries")
+        oklog.until(lambda: len(self.texts()) == 3, "the entries")
+        self.assertEqual(self.texts("listening"), ["Server listening on :: port 22. pid=7 _UID=0"])
         self.assertEqual(len(self.texts("-where", "client=10.0.0.7", "-where", "oklog.format=sshd")), 1)
         self.assertEqual(len(self.texts("-where", "result=signal", "-where", "oklog.format=systemd")), 1)
 
