@@ -54,7 +54,8 @@ TEST_CASE(
 TEST_CASE("K32: an older node is asked for all lines whose format may provide the field",
           "[query]") {
   CHECK(sent_to_other_reader({{"where", "duration=1250ms"}}) ==
-        "labels: 1 & search: (label.duration=1250ms OR 1250ms OR label.oklog.format=*)");
+        "labels: 1 & search: (label.duration=1250ms OR 1250ms OR label.oklog.format=* OR "
+        "label.oklog_format=*)");
   CHECK(sent_to_other_reader({{"where", "duration=1250ms"}, {"log_format", "postgresql"}}) ==
         "labels: 1");
   CHECK(sent_to_other_reader({{"where", "duration=1250ms"}, {"log_format", "none"}}) ==

@@ -35,7 +35,8 @@ void warn_of_unused_format(const flags& f, const query_options& o) {
 }
 
 // Builds a query for the lines whose format affects the search. Returns nothing if there are none.
-std::vector<http::parameter> query_for_formatted_lines(const query_options& o) {
+std::vector<http::parameter> query_for_formatted_lines(const query_options& o,
+                                                       std::string_view label_name) {
   const std::vector<field_name> fields = searched_fields(o);
   std::string names;
   for (const format_ptr& format : builtin_formats()) {
@@ -45,7 +46,7 @@ std::vector<http::parameter> query_for_formatted_lines(const query_options& o) {
   }
   if (names.empty()) return {};
   const std::string has_format =
-      "label." + std::string(format_label) + "~^(" + names.substr(1) + ")$";
+      "label." + std::string(label_name) + "~^(" + names.substr(1) + ")$";
   std::vector<http::parameter> asked{{"from", o.from}, {"to", o.to},     {"where", has_format},
                                      {"limit", "1"},   {"bucket", "no"}, {"count", "1"}};
   if (o.pattern.ignore_case) asked.push_back({"i", "1"});
@@ -96,15 +97,18 @@ std::optional<int> read_formats_for_files(const flags& f, query_options& o, env:
 }
 
 env::awaitable<std::string> check_older_node_formats(query_session& s) {
-  const std::vector<http::parameter> asked = query_for_formatted_lines(s.options);
-  if (asked.empty()) co_return "";
-  const std::string url = s.base + "/store/query?" + http::format_query(asked);
-  const auto count = co_await api::call(s.client, api::get_request(url));
-  // A node that is too old for this query is also too old to store labels.
-  if (count ? trim(*count) == "0" : count.error().code == errc::invalid) co_return "";
-  if (!count) co_return "cannot check whether the lines have a log format: " + count.error().what;
-  co_return too_old_for("the log format of these lines") +
-      ". To search the lines without their format, add -format none";
+  for (const std::string_view label_name : format_labels) {
+    const std::vector<http::parameter> asked = query_for_formatted_lines(s.options, label_name);
+    if (asked.empty()) break;
+    const std::string url = s.base + "/store/query?" + http::format_query(asked);
+    const auto count = co_await api::call(s.client, api::get_request(url));
+    // A node that is too old for this query is also too old to store labels.
+    if (count ? trim(*count) == "0" : count.error().code == errc::invalid) continue;
+    if (!count) co_return "cannot check whether the lines have a log format: " + count.error().what;
+    co_return too_old_for("the log format of these lines") +
+        ". To search the lines without their format, add -format none";
+  }
+  co_return "";
 }
 
 }  // namespace oklog::cmd
