@@ -116,6 +116,11 @@ class config_planner {
       }
     }
     if (change.what == config_action::take_over && !change.joins_set) co_return false;
+    if (change.typed != nullptr &&
+        (kind.document == "format" ||
+         (!kind.query.empty() && change.typed->form.contains("format")))) {
+      CO_TRY(co_await require_log_formats(cluster_.by, cluster_.node));
+    }
     CO_TRY(co_await check_at_node(change));
     if (change.what == config_action::take_over) co_return change.joins_set;
     if (kind.document == "keep") {

@@ -109,6 +109,16 @@ env::awaitable<std::string> warning_from_lines(http::client by, std::string node
   co_return text + ". There are matches for -search " + shell_word(printable(why.search));
 }
 
+env::awaitable<result<>> require_log_formats(http::client by, std::string node) {
+  // A team may not list the formats, so any other error is left to the request that follows.
+  const std::string kind = "format";
+  const auto listed = co_await api::list_documents(by, node, kind);
+  if (listed || listed.error().code != errc::not_found) co_return result<>{};
+  co_return fail(errc::invalid,
+                 "the node runs an older version, which does not support log formats. Upgrade all "
+                 "nodes first");
+}
+
 env::awaitable<result<api::named_edition>> write_rule(http::client by, std::string node,
                                                       document::title of, std::string text,
                                                       document::version before) {
@@ -120,6 +130,9 @@ env::awaitable<result<api::named_edition>> write_rule(http::client by, std::stri
                      "the node runs an older version, which would ignore this search and match "
                      "every line. Upgrade all nodes first");
     }
+  }
+  if (q && !q->format_name.empty() && !document::is_paused(text)) {
+    CO_TRY(co_await require_log_formats(by, node));
   }
   if (of.kind == "alert" && standing::needs_controls(text)) {
     CO_TRY_LET(const api::standing_report node_has, co_await api::ask_standing(by, node));

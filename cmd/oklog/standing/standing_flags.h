@@ -50,4 +50,7 @@ env::awaitable<result<api::named_edition>> write_rule(http::client by, std::stri
                                                       document::title of, std::string text,
                                                       document::version before);
 
+// Fails with errc::invalid if the node is too old for log formats, which it would ignore in a rule.
+env::awaitable<result<>> require_log_formats(http::client by, std::string node);
+
 }  // namespace oklog::cmd
