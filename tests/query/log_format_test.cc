@@ -168,6 +168,9 @@ TEST_CASE("formats: colours, CR LF and the journal's pid do not change the field
   const std::string plain = fields_by_format(*sshd, line);
   CHECK_THAT(plain, Catch::Contains("client=192.0.2.66|"));
   CHECK(fields_by_format(*sshd, line + " pid=1081") == plain);
+  CHECK(fields_by_format(*sshd, line + R"( pid=1081 level=info a="b c" d=e)") == plain);
+  CHECK(fields_by_format(*sshd, line + " pid=1081 was killed") == "no fit");
+  CHECK(fields_by_layout("a pid={pid} b={b}", "a pid=1 b=2") == "pid=1|b=2|");
   CHECK(fields_by_format(*sshd, line + "\r") == plain);
   CHECK(fields_by_format(*sshd, "\x1b[31m" + line + "\x1b[0m") == plain);
   CHECK(fields_by_format(*sshd, "Jan  2 12:00:00 web1 sshd[7]: " + line) == plain);

@@ -32,16 +32,27 @@ std::string_view upstream_without_path(std::string_view upstream) {
   return upstream.substr(upstream.rfind('@') + 1);
 }
 
-// Removes the " pid=12" or " pid=12 level=warn" that the journal input appends.
+// Removes the " pid=12" that the journal input appends, with any pairs that follow it.
 std::string_view without_journal_fields(std::string_view text) {
-  constexpr std::size_t appended_bytes_max = 32;
-  const std::size_t from = text.size() - std::min(text.size(), appended_bytes_max);
-  const std::size_t at = text.find(" pid=", from);
-  if (at == text.npos) return text;
-  std::string_view rest = text.substr(at + 1);
-  const bool is_pid = all_digits(take_until(rest, ' ').substr(4));
-  const bool is_end = rest.empty() || (rest.starts_with("level=") && rest.find(' ') == rest.npos);
-  return is_pid && is_end ? text.substr(0, at) : text;
+  constexpr std::string_view pid_key = " pid=";
+  std::size_t at = text.npos;
+  for (std::size_t equals = text.find('='); equals != text.npos;
+       equals = text.find('=', equals + 1)) {
+    if (text.substr(0, equals + 1).ends_with(pid_key)) at = equals + 1 - pid_key.size();
+  }
+  if (at == text.npos || text.find('\n', at) != text.npos) return text;
+  std::string_view rest = text.substr(at + pid_key.size());
+  if (!all_digits(take_until(rest, ' '))) return text;
+  while (!rest.empty()) {
+    const std::size_t equals = rest.find_first_of("= ");
+    if (equals == 0 || equals == rest.npos || rest[equals] != '=') return text;
+    const bool is_quoted = rest.substr(equals + 1).starts_with('"');
+    const std::size_t value_end = is_quoted ? find_closing_quote(rest, equals + 2) : equals;
+    if (value_end == rest.npos) return text;
+    rest.remove_prefix(value_end);
+    take_until(rest, ' ');
+  }
+  return text.substr(0, at);
 }
 
 // Returns the part of the text that the patterns see, or nullopt if another program wrote it.
@@ -113,6 +124,24 @@ bool can_add_field(const format_rule& rule, std::string_view wanted, const forma
          std::ranges::any_of(rule.pattern.captures(), is_missing, &pattern_capture::name);
 }
 
+// Returns false if the text does not fit. Fields that the entry already has keep their values.
+bool add_entry_fields(const format_rules& rules, std::string_view text, std::string_view wanted,
+                      format_entry& entry) {
+  const std::optional<std::string_view> subject = format_subject(rules, text);
+  if (!subject) return false;
+  pattern_match state(*subject, rules.levels);
+  if (!read_entry_start(rules, state, wanted, entry)) return false;
+  if (!rules.programs.empty()) {
+    add_format_field(entry, "message", trim(subject->substr(0, subject->find('\n'))));
+  }
+  for (const format_rule& rule : rules.fields) {
+    if (can_add_field(rule, wanted, entry) && rule.pattern.match(state)) {
+      add_captures(rule, rule.pattern, state, wanted, entry);
+    }
+  }
+  return true;
+}
+
 }  // namespace
 
 std::string_view format_entry::find(std::string_view name) const {
@@ -163,19 +192,12 @@ bool log_format::read(std::string_view text, format_entry& entry, std::string_vi
   entry.level = line_level::none;
   entry.fields.clear();
   entry.texts.clear();
-  const std::optional<std::string_view> subject =
-      format_subject(*rules_, without_journal_fields(entry.texts.uncoloured(text)));
-  if (!subject) return false;
-  pattern_match state(*subject, rules_->levels);
-  if (!read_entry_start(*rules_, state, wanted, entry)) return false;
-  if (is_syslog())
-    add_format_field(entry, "message", trim(subject->substr(0, subject->find('\n'))));
-  for (const format_rule& rule : rules_->fields) {
-    if (can_add_field(rule, wanted, entry) && rule.pattern.match(state)) {
-      add_captures(rule, rule.pattern, state, wanted, entry);
-    }
-  }
-  return true;
+  text = entry.texts.uncoloured(text);
+  const std::string_view message = without_journal_fields(text);
+  const bool fits = add_entry_fields(*rules_, message, wanted, entry);
+  if (message.size() == text.size() || !entry.find(wanted).empty()) return fits;
+  // The program may have written those pairs itself.
+  return add_entry_fields(*rules_, text, wanted, entry) || fits;
 }
 
 line_fit log_format::fit(std::string_view line) const {
