@@ -4,7 +4,9 @@
 #include <iterator>
 #include <utility>
 
+#include "input/file/line_signs.h"
 #include "oklog/base/find_bytes.h"
+#include "oklog/base/text.h"
 #include "oklog/query/formats/format_recognizer.h"
 
 namespace oklog::input {
@@ -40,6 +42,20 @@ class undecided_lines {
   std::vector<std::uint32_t> found_;
 };
 
+// Returns true if a program has printed a stack trace below an unrelated, harmless message. As in
+// the general rules, the trace must not inherit that message's level.
+bool is_unlogged_trace(const log_format& format, std::string_view entry, std::string_view line) {
+  if (line.empty() || !is_letter(line.front())) return false;
+  if (!line_signs::names_exception(line) && !line_signs::begins_traceback(line)) return false;
+  constexpr std::size_t heading_bytes_max = 1024;
+  entry = entry.substr(0, heading_bytes_max);
+  thread_local format_entry parts;
+  thread_local field_reader reader;
+  format.read(entry, parts, "level");
+  const line_level level = parts.level != line_level::none ? parts.level : reader.level(entry);
+  return level != line_level::none && level < line_level::warn;
+}
+
 }  // namespace
 
 std::size_t entry_starts::find(std::string_view lines, std::vector<std::uint32_t>& starts) const {
@@ -47,11 +63,19 @@ std::size_t entry_starts::find(std::string_view lines, std::vector<std::uint32_t
   if (format == nullptr) return general->find(lines, starts);
   entry_splitter splitter(*format);
   undecided_lines undecided(lines, starts);
+  std::size_t entry_begin = 0;
   for (std::size_t at = 0; at < lines.size();) {
     const std::size_t feed = std::min(lines.find('\n', at), lines.size());
     verdict role = general != nullptr ? verdict::undecided : verdict::begins_entry;
-    if (at >= format_begin) role = splitter.next(lines.substr(at, feed - at));
+    const std::string_view line = lines.substr(at, feed - at);
+    if (at >= format_begin) role = splitter.next(line);
+    if (role == verdict::continues_entry &&
+        is_unlogged_trace(*format, lines.substr(entry_begin, at - entry_begin), line)) {
+      role = verdict::begins_entry;
+      splitter = entry_splitter(*format);
+    }
     if (role == verdict::begins_entry) {
+      entry_begin = at;
       undecided.end_range(at);
       starts.push_back(static_cast<std::uint32_t>(at));
     } else if (role == verdict::undecided) {

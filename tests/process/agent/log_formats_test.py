@@ -49,6 +49,14 @@ class LogFormats(AgentCase):
         self.append("db.log", self.entry + "\n")
         self.assertEqual(self.entries(2), [(self.entry, "postgresql")] * 2)
 
+    def test_a_trace_below_a_harmless_message_is_an_error_of_its_own(self) -> None:
+        heading = stamp("%b %d, %Y %I:%M:%S %p Billing main", self.start)
+        trace = "java.lang.IllegalStateException: no ledger\n\tat Billing.post(Billing.java:4)"
+        entries = [f"{heading}\nINFO: Posted", trace, f"{heading}\nSEVERE: Failed\n{trace}"]
+        self.agent("-file", self.append("java.log", "\n".join(entries) + "\n"), self.n.durable)
+        self.assertEqual(self.entries(3), [(entry, "java-util-logging") for entry in entries])
+        self.assertEqual([r["line"] for r in self.records(2, "-where", "level=error")], entries[1:])
+
     def test_k56_an_agent_with_earlier_state_keeps_splitting_lines_until_it_is_switched(self) -> None:
         shutil.copytree(OLD_SPOOL, f"{self.where}/spool", ignore=lambda _, names: [n for n in names if not n.endswith(".spool")])
         flags = ("-file", self.append("db.log", self.entry + "\n"), "-topic", "db", self.n.durable)
