@@ -109,8 +109,8 @@ class file_option final : public input_option {
     to.add("formats", formats_file_,
            "YAML file with custom log formats, which is reloaded when it changes");
     to.add("new-defaults", new_defaults_,
-           "join multi-line entries and name services after their programs, even if version 0.6.0 "
-           "or earlier began to read these logs. The agent remembers this choice");
+           "join multi-line entries and name services after their programs, even if an earlier "
+           "version began to read these logs. The agent remembers this choice");
     to.add("time", time_,
            "which timestamp each line gets: now (the time it is read), line (the timestamp in its "
            "text), or auto (the timestamp in its text if the line was written over a minute ago)");
