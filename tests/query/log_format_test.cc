@@ -229,11 +229,24 @@ TEST_CASE("formats: recognition stops early on the lines of an unknown program",
   CHECK(recognizer.add("52:M 02 Jan 2027 12:43:05.900 * Ready") == nullptr);
 }
 
-TEST_CASE("formats: a custom format wins, unless it would match any line", "[query]") {
-  const auto formats = format_set::make({format_with_entry("'{time} [{thread}] {message}'")});
-  CHECK(recognized_name("", "12:00:00.123 [main] INFO a.B - c", *formats) == "test");
-  const auto loose = format_set::make({format_with_entry("'{a} {b}'")});
-  CHECK(recognized_name("", "any line", *loose).empty());
+TEST_CASE("formats: a custom format wins, unless many programs write its lines", "[query]") {
+  const std::string logback = "12:00:00.123 [main] INFO a.B - c";
+  const auto recognized = [](const std::string& entry, const std::string& line,
+                             const std::string& source = "") {
+    return recognized_name(source, line, *format_set::make({format_with_entry(entry)}));
+  };
+  CHECK(recognized("'{time} [main] {message}'", logback) == "test");
+  CHECK(recognized("'{time} [{thread}] {message}'", logback) == "logback");
+  CHECK(recognized("'{time} {level} {message}'", "12:00:00 INFO a") == "test");
+  CHECK(recognized("'{time} {level} {message}'\nhints: shop", "12:00:00 INFO a").empty());
+  CHECK(recognized("'{time} {level} {message}'\nhints: shop", "12:00:00 INFO a", "shop") == "test");
+  CHECK(recognized("'{a} {b}'", "any line").empty());
+}
+
+TEST_CASE("formats: a program also stands for its daemons", "[query]") {
+  const format_ptr format = format_with_entry("'from {client}'\nprograms: postfix");
+  CHECK(format->fit("Jan  2 12:00:00 web1 postfix/smtpd[7]: from a").fits != line_fit::role::none);
+  CHECK(format->fit("Jan  2 12:00:00 web1 postgres[7]: from a").fits == line_fit::role::none);
 }
 
 TEST_CASE("formats: a mistake is refused with its line number and its cause", "[query]") {
@@ -259,6 +272,9 @@ TEST_CASE("formats: a mistake is refused with its line number and its cause", "[
   check(format_error_after("'from {client}'", "regex: '(?P<a>x{900}y{900})'"), 7, "too large");
   check(format_error_after("E: error", "E: bad"), 8, "not a level");
   check(format_error_after("<E>", "<X>"), 10, "line 4 expects {level} at \"X> pay");
+  check(format_error_after("2027-01-02 12:00:00", "02.01.27 12h00"), 10, "cannot read a timestamp");
+  check(format_error_after("'from {client}'", "{a} {b} {c}"), 7, "single quotes");
+  CHECK(format_error_after("level: error, c", "level: ERROR, c") == "accepted");
   check(format_error_after("12ms", "13ms"), 11, "has \"12ms\" for duration");
   check(format_error_after(shop_format.substr(shop_format.find("samples")), ""), 1, "`samples`");
   std::string many;

@@ -42,11 +42,14 @@ class undecided_lines {
   std::vector<std::uint32_t> found_;
 };
 
-// Returns true if a program has printed a stack trace below an unrelated, harmless message. As in
-// the general rules, the trace must not inherit that message's level.
-bool is_unlogged_trace(const log_format& format, std::string_view entry, std::string_view line) {
+// Returns true if a program has printed a stack trace or an error below an unrelated, harmless
+// message. As in the general rules, it must not inherit that message's level.
+bool is_unlogged_failure(const log_format& format, std::string_view entry, std::string_view line) {
   if (line.empty() || !is_letter(line.front())) return false;
-  if (!line_signs::names_exception(line) && !line_signs::begins_traceback(line)) return false;
+  const bool is_failure = line_signs::names_exception(line) || line_signs::begins_traceback(line) ||
+                          line_signs::begins_crash_report(line) ||
+                          line_signs::leading_level(line) >= line_level::warn;
+  if (!is_failure) return false;
   constexpr std::size_t heading_bytes_max = 1024;
   entry = entry.substr(0, heading_bytes_max);
   thread_local format_entry parts;
@@ -70,7 +73,7 @@ std::size_t entry_starts::find(std::string_view lines, std::vector<std::uint32_t
     const std::string_view line = lines.substr(at, feed - at);
     if (at >= format_begin) role = splitter.next(line);
     if (role == verdict::continues_entry &&
-        is_unlogged_trace(*format, lines.substr(entry_begin, at - entry_begin), line)) {
+        is_unlogged_failure(*format, lines.substr(entry_begin, at - entry_begin), line)) {
       role = verdict::begins_entry;
       splitter = entry_splitter(*format);
     }

@@ -18,6 +18,7 @@ using part_kind = layout_part::kind;
 
 constexpr std::size_t format_field_name_bytes_max = 64;
 constexpr int format_regex_program_max = 1000;
+constexpr std::size_t specific_layout_bytes_min = 3;
 constexpr std::size_t typed_part_strength = 2;
 constexpr std::size_t time_part_strength = 8;
 
@@ -179,9 +180,14 @@ result<> format_pattern::finish_layout() {
                 "a field's pattern must begin with the text that precedes the value, as in "
                 "'took {duration:ms} ms'");
   }
+  std::size_t fixed_bytes = 0;
+  for (const layout_part& part : parts_) {
+    strength_ += part_strength(part);
+    fixed_bytes += part.type == part_kind::choice ? part_strength(part) : visible_bytes(part.text);
+  }
+  if (fixed_bytes < specific_layout_bytes_min) strength_ = 0;
   for (std::size_t i = 0; i < parts_.size(); ++i) {
     layout_part& part = parts_[i];
-    strength_ += part_strength(part);
     if (i + 1 == parts_.size() || !is_open_ended(part.type)) continue;
     const layout_part& next = parts_[i + 1];
     if (next.type != part_kind::literal) {

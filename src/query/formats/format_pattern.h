@@ -93,7 +93,8 @@ class format_pattern {
   bool match(pattern_match& state) const;
   const std::vector<pattern_capture>& captures() const { return captures_; }
   bool has_capture(std::string_view name) const;
-  // Measures how much of a line the pattern prescribes.
+  // Measures how much of a line the pattern prescribes. It is 0 if the pattern has almost no
+  // literal text, and so matches the lines of many programs.
   std::size_t strength() const { return strength_; }
   // Returns the part of a layout at which match() failed, or "" for a regular expression.
   std::string failed_part(const pattern_match& state) const;

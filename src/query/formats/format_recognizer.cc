@@ -33,18 +33,19 @@ format_recognizer::format_recognizer(const format_set& formats, std::string_view
 }
 
 const format_ptr& format_recognizer::add(std::string_view line) {
-  std::tuple<bool, bool, std::size_t> best;
+  std::tuple<bool, bool, bool, std::size_t> best;
   std::optional<bool> is_message;
   for (candidate& one : candidates_) {
     const line_fit fit = one.format->fit(line);
     if (fit.fits == line_fit::role::begins_entry && (one.hinted || !fit.common)) {
-      const std::tuple rank(one.hinted, one.custom, fit.strength);
+      const std::tuple rank(one.hinted, fit.strength > 0, one.custom, fit.strength);
       if (!format_ || rank > best) std::tie(format_, best) = std::pair(one.format, rank);
-    } else if (fit.fits != line_fit::role::none) {
+    } else if (fit.fits == line_fit::role::begins_entry) {
       one.lines = 0;
     } else if (!one.hinted) {
-      if (!is_message) is_message = begins_some_message(line);
       ++one.lines;
+      if (fit.fits == line_fit::role::continues_entry) continue;
+      if (!is_message) is_message = begins_some_message(line);
       one.misfits += *is_message ? 1U : 0U;
     }
   }

@@ -1,8 +1,10 @@
 // The compiled contents of a log format.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "oklog/query/formats/log_format.h"
@@ -36,6 +38,12 @@ struct format_rules {
   std::string text;
   std::string definition;
   std::vector<std::string> field_names;
+
+  // A program such as "postfix" also stands for "postfix/smtpd".
+  bool has_program(std::string_view name) const {
+    return std::ranges::count(programs, name) > 0 ||
+           std::ranges::count(programs, name.substr(0, name.find('/'))) > 0;
+  }
 };
 
 }  // namespace oklog

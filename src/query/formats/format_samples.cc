@@ -15,7 +15,7 @@ constexpr std::size_t sample_excerpt_bytes = 40;
 // Names the pattern that matches the longest part of the line, and the place where it fails.
 std::string explain_sample_misfit(const format_rules& rules, std::string_view line) {
   if (const auto head = syslog_head_of(line); head && !rules.programs.empty()) {
-    if (std::ranges::count(rules.programs, head->app) == 0) {
+    if (!rules.has_program(head->app)) {
       return ". Its syslog header names " + excerpt(head->app) + ", which is not under `programs`";
     }
     line = trim_left(head->rest);
@@ -33,6 +33,11 @@ std::string explain_sample_misfit(const format_rules& rules, std::string_view li
     explanation = ". The pattern on line " + std::to_string(rule.line) + " expects " + expected +
                   (rest.empty() ? ", but the sample's line ends there"
                                 : " at \"" + excerpt(rest, sample_excerpt_bytes) + "\"");
+    if (expected.starts_with("{time") && timestamp_size(rest) == 0) {
+      explanation +=
+          ". oklog cannot read a timestamp there. If its layout is unusual, skip it "
+          "with {_}, and entries will get the time at which they are read";
+    }
     if (expected.starts_with("{level")) explanation += ". List unusual level names under `levels`";
   }
   return explanation;
@@ -77,7 +82,9 @@ result<> check_sample_values(const format_entry& entry, const yaml_node& expecte
     if (!one.value.is_scalar() && !one.value.is_null()) {
       return format_mistake(one.key, excerpt(one.key.text) + ": put the value in quotes");
     }
-    if (found != trim(one.value.text)) {
+    const bool is_same_level = one.key.text == "level" && entry.level != line_level::none &&
+                               entry.level == level_of_word(one.value.text);
+    if (found != trim(one.value.text) && !is_same_level) {
       return format_mistake(one.key, "the sample has " + shown(found) + " for " +
                                          excerpt(one.key.text) + ", but it should have " +
                                          shown(trim(one.value.text)));

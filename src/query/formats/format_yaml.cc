@@ -122,7 +122,8 @@ result<format_rule> compile_format_rule(const std::string& layout, const std::st
   return rule;
 }
 
-result<format_rule> parse_format_rule(const yaml_node& item, const std::string& section) {
+result<format_rule> parse_format_rule(const yaml_node& item, const std::string& section,
+                                      bool has_hints) {
   const pattern_use purpose = section == "fields" ? pattern_use::field : pattern_use::entry;
   const bool is_explicit = item["layout"] || item["regex"];
   if (!item.is_scalar() && (!is_explicit || (item["layout"] && item["regex"]))) {
@@ -149,8 +150,10 @@ result<format_rule> parse_format_rule(const yaml_node& item, const std::string& 
     return format_mistake(item, "this pattern has no effect, because it names no field");
   }
   const format_pattern& start = rule->first_line ? *rule->first_line : rule->pattern;
-  TRY_LET(rule->common,
-          format_flag_at(item, "common", start.strength() < identifying_strength_min));
+  // A format without hints must be recognized by its lines, so a timestamp is enough for it.
+  const bool identifies =
+      start.strength() >= identifying_strength_min || (!has_hints && start.has_capture("time"));
+  TRY_LET(rule->common, format_flag_at(item, "common", !identifies));
   return rule;
 }
 
@@ -168,7 +171,7 @@ result<> parse_format_patterns(const yaml_node& document, format_rules& rules) {
                                   " patterns, of which " + std::to_string(format_regexes_max) +
                                   " can be regular expressions");
       }
-      TRY_LET(format_rule rule, parse_format_rule(item, section));
+      TRY_LET(format_rule rule, parse_format_rule(item, section, !rules.hints.empty()));
       for (const pattern_capture& capture : rule.pattern.captures()) names.insert(capture.name);
       if (rule.level != line_level::none) names.insert("level");
       list->push_back(std::move(rule));
@@ -213,6 +216,11 @@ result<> parse_format_settings(const yaml_node& document, format_rules& rules) {
     hint = fold_ascii(hint);
   }
   TRY_LET(rules.programs, format_words_at(document, "programs"));
+  for (const std::string& program : rules.programs) {
+    if (program.find('*') == program.npos) continue;
+    return format_mistake(document["programs"],
+                          "a program has no wildcards, but postfix also stands for postfix/smtpd");
+  }
   TRY_LET(rules.multiline, format_flag_at(document, "multiline", true));
   const yaml_node& levels = document["levels"];
   if (levels && !levels.is_map()) {
@@ -273,7 +281,13 @@ result<std::vector<format_ptr>> parse_formats(std::string text) {
   if (text.size() > custom_formats_max * format_bytes_max) {
     return fail(errc::invalid, "line 1: the file is too large to hold log formats");
   }
-  TRY_LET(std::vector<yaml_node> documents, load_yaml_strictly(text));
+  result<std::vector<yaml_node>> loaded = load_yaml_strictly(text);
+  if (!loaded) {
+    return fail(errc::invalid, std::string(trim_right(loaded.error().what, ".")) +
+                                   ". In a log format, put each pattern in single quotes, and "
+                                   "separate several formats with ---");
+  }
+  std::vector<yaml_node>& documents = *loaded;
   std::erase_if(documents, [](const yaml_node& document) { return document.is_null(); });
   if (documents.empty()) return fail(errc::invalid, "line 1: the file has no format");
   // Text in another encoding is not kept, because formats are stored in JSON documents.

@@ -59,7 +59,7 @@ std::string_view without_journal_fields(std::string_view text) {
 std::optional<std::string_view> format_subject(const format_rules& rules, std::string_view text) {
   if (rules.programs.empty()) return text;
   const std::optional<syslog_head> head = syslog_head_of(text);
-  if (head && std::ranges::count(rules.programs, head->app) == 0) return std::nullopt;
+  if (head && !rules.has_program(head->app)) return std::nullopt;
   return trim_left(head ? head->rest : text, " ");
 }
 

@@ -13,6 +13,11 @@ entries:
   - '[{time:02/Jan/2027 12}] "{_}" {_:number} {_:number}'
   - layout: '[{time:2027-01-02}] [{pid:number}] [{level}] {message}'
     common: true
+# The message of a database's error goes on after the traceback, and ends with an empty line.
+continuations:
+  - '{_:DETAIL|HINT|CONTEXT}:  {_}'
+  - 'LINE {_:number}: {_}'
+  - ' '
 samples:
   - text: |
       Internal Server Error: /shop/products

@@ -9,6 +9,8 @@ entries:
     common: true
   # The report of a crash begins with the timestamp of older versions.
   - '{time:270102 } [{level:Note|Warning|ERROR}] {message}'
+  - layout: '{time} {_:UTC |}- mysqld got signal {signal:number} ;'
+    level: fatal
 fields:
   - "Access denied for user '{user}'@'{client}'"
   - "to database '{database}'"
@@ -23,3 +25,5 @@ samples:
     expect: {level: error}
   - text: '2027-01-02T11:43:05.123456Z 0 [System] [MY-010931] [Server] /usr/sbin/mysqld: ready for connections.'
     expect: {level: info, logger: Server}
+  - text: '2027-01-02T12:00:05Z UTC - mysqld got signal 11 ;'
+    expect: {level: fatal, signal: 11}

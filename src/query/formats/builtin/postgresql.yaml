@@ -1,5 +1,5 @@
 name: postgresql
-description: The server log of PostgreSQL, with the log_line_prefix of PostgreSQL itself, Debian, Amazon RDS or pgBadger
+description: The server log of PostgreSQL, with the log_line_prefix of PostgreSQL itself, Debian, Red Hat, Amazon RDS or pgBadger
 service: postgresql
 hints: [postgres, pgsql]
 entries:
@@ -7,6 +7,8 @@ entries:
   - '{time:2027-01-02} [{pid:number}] {user:word}@{database:word} {level}:  {message}'
   - '{time:2027-01-02} [{pid:number}]: {_}user={user},db={database},{_} {level}:  {message}'
   - '{time:2027-01-02}:{client:text}:{user}@{database}:[{pid:number}]:{level}:  {message}'
+  - '{time:2027-01-02} [{pid:number}-{_:number}] {user:word}@{database:word} {level}:  {message}'
+  - '< {time:2027-01-02} >{_: |}{level}:  {message}'
   # Any other prefix that begins with the time.
   - layout: '{time:2027-01-02} {_} {level:LOG|WARNING|ERROR|FATAL|PANIC|NOTICE|INFO|DEBUG}:  {message}'
     common: true
@@ -16,10 +18,11 @@ continuations:
   - '{time:2027-01-02} [{pid:number}]: {_} {_:DETAIL|HINT|QUERY|CONTEXT|LOCATION|STATEMENT}:  {message}'
   - '{time:2027-01-02}:{_}:[{pid:number}]:{_:DETAIL|HINT|QUERY|CONTEXT|LOCATION|STATEMENT}:  {message}'
   - '{time:2027-01-02} {_} {_:DETAIL|HINT|QUERY|CONTEXT|LOCATION|STATEMENT}:  {message}'
+  - '< {time:2027-01-02} >{_: |}{_:DETAIL|HINT|QUERY|CONTEXT|LOCATION|STATEMENT}:  {message}'
 fields:
-  - 'LOG:  duration: {duration:ms} ms'
-  - 'LOG:  duration: {_:number} ms  {_:statement|execute|bind|parse}{_}: {statement:lines}'
-  - 'LOG:  {_:statement|execute}{_}: {statement:lines}'
+  - 'LOG:  {_:00000: |}duration: {duration:ms} ms'
+  - 'LOG:  {_:00000: |}duration: {_:number} ms  {_:statement|execute|bind|parse}{_}: {statement:lines}'
+  - 'LOG:  {_:00000: |}{_:statement|execute}{_}: {statement:lines}'
   - 'STATEMENT:  {statement:lines}'
   - 'authentication failed for user "{user}"'
   - 'connection received: host={client}'
@@ -40,3 +43,5 @@ samples:
     expect: {level: fatal, client: 10.0.0.5, user: shop, database: orders}
   - text: '2027-01-02 12:46:22 UTC [1004]: user=shop,db=orders,app=psql,client=10.0.0.5 LOG:  statement: select 1'
     expect: {client: 10.0.0.5, user: shop, statement: select 1}
+  - text: '< 2027-01-02 12:46:22.120 UTC > LOG:  00000: duration: 4500.1 ms  statement: select 2'
+    expect: {duration: 4500.1ms, statement: select 2}

@@ -5,6 +5,7 @@ programs: [sshd, sshd-session, sshd-auth, sudo]
 multiline: false
 # A client chooses its user name, so each pattern takes the address that is last in the line.
 entries:
+  - '{result:Failed|Postponed} {auth_method:word} for invalid user from {client} port {_:number} ssh2'
   - '{result:Accepted|Failed|Postponed|Partial} {auth_method:word} for {_:invalid user |}{user} from {client} port {_:number} ssh2{_: [preauth]|}'
   - '{result:Accepted|Failed|Postponed|Partial} {auth_method:word} for {_:invalid user |}{user} from {client} port {_:number} ssh2: {_}'
   - 'message repeated {repeated:number} times: [ {result:Accepted|Failed} {auth_method:word} for {_:invalid user |}{user} from {client} port {_:number} ssh2]'
@@ -20,6 +21,7 @@ entries:
   - 'pam_unix({_:sshd|sudo|sudo-i}:auth): authentication failure; {_}'
   - 'pam_unix({_:sshd|sudo|sudo-i}:session): session {_:opened|closed} for user {user:word}({_}'
   - 'pam_unix({_:sshd|sudo|sudo-i}:session): session {_:opened|closed} for user {user:word} {_}'
+  - '{user:word} : {reason:user NOT in sudoers|command not allowed|1 incorrect password attempt|2 incorrect password attempts|3 incorrect password attempts} ; {_}PWD={_} ; USER={target_user:word} ; {_}COMMAND={command}'
   - '{user:word} : {_}PWD={_} ; USER={target_user:word} ; {_}COMMAND={command}'
   - layout: 'Server listening on {_:word} port {_:number}.'
     common: true
@@ -39,3 +41,7 @@ samples:
     expect: {user: root, client: 192.0.2.66}
   - text: 'Jan  2 12:46:41 web1 sudo:   deploy : TTY=pts/0 ; PWD=/srv ; USER=root ; COMMAND=/usr/bin/systemctl restart shop'
     expect: {user: deploy, target_user: root, command: /usr/bin/systemctl restart shop}
+  - text: '  deploy : user NOT in sudoers ; PWD=/ ; USER=root ; COMMAND=/usr/bin/true'
+    expect: {user: deploy, reason: user NOT in sudoers}
+  - text: 'Failed none for invalid user  from 192.0.2.77 port 37885 ssh2'
+    expect: {user: '', client: 192.0.2.77}
