@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "oklog/base/hash.h"
 #include "oklog/base/text.h"
 #include "oklog/query/fields.h"
 #include "oklog/query/formats/format_recognizer.h"
@@ -88,6 +89,14 @@ TEST_CASE("formats: each built-in format matches its samples, and is recognized 
     CHECK(checked);
     CHECK(recognized_name("", samples_of_format(*format).at(0)) == format->name());
   }
+}
+
+TEST_CASE("formats: the built-in definitions change only together with field_rules", "[query]") {
+  std::string definitions;
+  for (const format_ptr& format : builtin_formats()) definitions += format->definition();
+  // Nodes merge their results if their `field_rules` are equal, so a released definition is fixed.
+  CHECK(field_rules == 6);
+  CHECK(xxh3_64(definitions) == 0xfa187c16269c00b8U);
 }
 
 TEST_CASE("formats: a definition has no samples, and reads lines like its format", "[query]") {
