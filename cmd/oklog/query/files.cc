@@ -15,7 +15,9 @@
 #include "cmd/oklog/query/query_formats.h"
 #include "cmd/oklog/query/request.h"
 #include "oklog/base/bytes.h"
+#include "oklog/base/text.h"
 #include "oklog/query/calc_table.h"
+#include "oklog/query/formats/format_recognizer.h"
 #include "oklog/query/histogram.h"
 #include "oklog/query/terminal.h"
 
@@ -49,6 +51,64 @@ class file_counts final : public grep_sink {
 env::awaitable<int> count_texts(env::environment e, const query_options& o, grep_task task);
 
 namespace {
+
+// Passes everything on to another sink. It also warns once if the search reads a field of a log
+// format from a file whose entries have several lines, because a search never joins them.
+class multiline_check final : public grep_sink {
+ public:
+  multiline_check(const query_options& o, const where_clause& where, grep_sink& next)
+      : next_(next) {
+    const extraction extracted = o.pattern.extracted();
+    for (const std::string& name : o.table.field_names()) {
+      if (!name.empty() && name != ",") fields_.emplace_back(name, extracted);
+    }
+    for (const field_name* const name : where.fields()) fields_.push_back(*name);
+  }
+
+  void print(std::size_t file, searched_piece& found) const override { next_.print(file, found); }
+  bool take(std::size_t file, const searched_piece& found) override {
+    if (!warned_ && unchecked_bytes_ > 0) check_piece(file, found);
+    return next_.take(file, found);
+  }
+  bool begin_file(std::size_t file) override {
+    unchecked_bytes_ = checked_bytes_max;
+    return next_.begin_file(file);
+  }
+  bool end_file(std::size_t file) override { return next_.end_file(file); }
+  void trouble(std::size_t file, const std::string& reason) override {
+    next_.trouble(file, reason);
+  }
+  void warn(std::size_t file, const std::string& warning) override { next_.warn(file, warning); }
+
+ private:
+  static constexpr std::size_t checked_bytes_max = std::size_t{256} * 1024;  // For each file.
+
+  void check_piece(std::size_t file, const searched_piece& found) {
+    const log_format* used = nullptr;
+    for (const field_name& name : fields_) {
+      if (used == nullptr) used = name.format_for(found.labels.get());
+    }
+    if (used == nullptr || !used->is_multiline()) return;
+    entry_splitter splitter(*used);
+    for (std::string_view rest = found.text; !rest.empty() && unchecked_bytes_ > 0 && !warned_;) {
+      std::string_view line = take_until(rest, '\n');
+      unchecked_bytes_ -= std::min(unchecked_bytes_, line.size() + 1);
+      if (line.ends_with('\r')) line.remove_suffix(1);
+      warned_ = splitter.next(line) == entry_splitter::verdict::continues_entry && !line.empty();
+    }
+    if (!warned_) return;
+    next_.warn(file,
+               "some " + used->name() +
+                   " entries have several lines, and a search never joins lines, so fields "
+                   "may be missing and counts may be wrong. To see whole entries, run `oklog "
+                   "formats test FILE`, or send the file with `oklog forward -multiline auto`");
+  }
+
+  grep_sink& next_;
+  std::vector<field_name> fields_;
+  std::size_t unchecked_bytes_ = 0;
+  bool warned_ = false;
+};
 
 // What a line in a text file does not have.
 std::optional<int> check_text(const flags& f, const query_options& o,
@@ -107,7 +167,8 @@ env::awaitable<int> grep_texts(env::environment e, const query_options& o, grep_
   if (o.last) skip = co_await drop_all_but_last(e, *o.last, task);
   file_output out(e, o, task.files, names, skip);
   task.wants = out.wants();
-  const std::uint64_t bytes = co_await grep_files(e, task, out);
+  multiline_check checked(o, task.where, out);
+  const std::uint64_t bytes = co_await grep_files(e, task, checked);
   const int code = out.finish();
   explain_texts(o, task.files.size(), bytes, out.matches(), e.clock.boot() - begun);
   co_return code;
@@ -224,7 +285,8 @@ env::awaitable<int> count_texts(env::environment e, const query_options& o, grep
   file_counts counted(*empty, task.files);
   task.wants = piece_wants::lines;
   const boot_time begun = e.clock.boot();
-  const std::uint64_t bytes = co_await grep_files(e, task, counted);
+  multiline_check checked(o, task.where, counted);
+  const std::uint64_t bytes = co_await grep_files(e, task, checked);
   const auto printed =
       print_counted(o, answer_of(o, counted.counts(), counted.covered()), e.clock.now());
   if (const int* code = std::get_if<int>(&printed)) co_return *code;
