@@ -449,7 +449,14 @@ result<std::vector<std::string>> flags::normalise(const std::vector<std::string>
       if (find(name)->respelt) {
         TRY(respell_output(name, *value));
       }
-      if (!preset && ++times_typed[name] == 2) warn_of_repeat(name);
+      if (!preset && ++times_typed[name] == 2) {
+        if (name == "formats" && !is_repeatable(name)) {
+          return fail(errc::invalid,
+                      "-formats can be given only once. One file can hold several formats, "
+                      "separated by lines with ---");
+        }
+        warn_of_repeat(name);
+      }
       words_before_.emplace(name, words_.size());
       out.insert(out.end(), {"--" + name, *value});
     }

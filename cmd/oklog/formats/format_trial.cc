@@ -150,6 +150,17 @@ std::string trial_summary(const format_trial& trial, const format_ptr& chosen,
   return "\n" + columns(rows);
 }
 
+result<format_ptr> require_local_format(const format_trial& trial) {
+  result<format_ptr> named = trial.known.require(trial.format);
+  if (named) return named;
+  const std::string& reason = named.error().what;
+  const std::string name = excerpt(trial.format, 64);
+  return fail(errc::invalid, reason + (reason.ends_with('?') ? "" : ".") +
+                                 " `oklog formats test` does not read the cluster's formats. To "
+                                 "use one, run `oklog formats show " +
+                                 name + " > " + name + ".yaml` and add -formats " + name + ".yaml");
+}
+
 }  // namespace
 
 result<std::string> read_decoded_file(env::environment env, const std::string& path,
@@ -176,7 +187,7 @@ result<std::string> read_decoded_file(env::environment env, const std::string& p
 result<int> run_format_trial(env::environment env, const format_trial& trial) {
   format_ptr chosen;
   if (!trial.format.empty() && trial.format != no_format) {
-    TRY_LET(chosen, trial.known.require(trial.format));
+    TRY_LET(chosen, require_local_format(trial));
   }
   TRY_LET(std::string text, read_decoded_file(env, trial.path, trial_bytes_max + 1));
   if (text.size() > trial_bytes_max) {

@@ -264,7 +264,13 @@ class file_option final : public input_option {
   static result<> check_format(const std::string& name, const char* key, const agent_place& place) {
     if (name.empty() || name == no_format || place.by_fleet) return {};
     const auto format = place.formats->known().require(name);
-    return format ? result<>() : with_context(key, format.error());
+    if (format) return {};
+    const std::string& reason = format.error().what;
+    const std::string file = excerpt(name, 64) + ".yaml";
+    return fail(errc::invalid, key + (": " + reason) + (reason.ends_with('?') ? "" : ".") +
+                                   " Without -fleet, this command does not read the cluster's "
+                                   "formats. To use one, run `oklog formats show " +
+                                   excerpt(name, 64) + " > " + file + "` and add -formats " + file);
   }
 
   result<> prepare_formats(env::filesystem& fs, agent_place& place) const {

@@ -90,8 +90,14 @@ std::optional<int> read_formats_for_files(const flags& f, query_options& o, env:
   }
   const std::string& name = o.pattern.format_name;
   if (name.empty() || name == no_format) return std::nullopt;
-  if (const auto named = o.pattern.known_formats.require(name); !named)
-    return f.wrong("format", named.error().what);
+  if (const auto named = o.pattern.known_formats.require(name); !named) {
+    const std::string& reason = named.error().what;
+    const std::string file = excerpt(name, 64) + ".yaml";
+    return f.wrong("format", reason + (reason.ends_with('?') ? "" : ".") +
+                                 " A search of files does not read the cluster's formats. To use "
+                                 "one, run `oklog formats show " +
+                                 excerpt(name, 64) + " > " + file + "` and add -formats " + file);
+  }
   warn_of_unused_format(f, o);
   return std::nullopt;
 }
