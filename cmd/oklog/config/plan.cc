@@ -35,6 +35,7 @@ class config_planner {
       CO_TRY(co_await plan_kind(kind));
     }
     CO_TRY(co_await preview_inputs());
+    CO_TRY(co_await preview_removed_formats());
     co_return std::move(plan_);
   }
 
@@ -229,6 +230,31 @@ class config_planner {
     CO_TRY_LET(const drop::plan plan, drop::parse_plan(body));
     change.preview = drop_plan_screen(plan);
     for (const api::notice& one : plan.objections) change.objections.push_back(printable(one.text));
+    co_return result<>{};
+  }
+
+  // Agents stop labelling lines with a removed format, which the drop rules that saved it rely on.
+  env::awaitable<result<>> preview_removed_formats() {
+    const auto removes_format = [](const config_change& one) {
+      return one.after.kind->document == "format" && one.what == config_action::remove;
+    };
+    if (std::ranges::none_of(plan_.changes, removes_format)) co_return result<>{};
+    CO_TRY_LET(const std::string body, co_await cluster_.ask(http::method::get, "/-/drop"));
+    const json listed_rules = parse_json(body);
+    for (const json& rule : list_in(listed_rules, "rules")) {
+      const std::string name = text_in(rule, "name");
+      const auto changes_rule = [&name](const config_change& one) {
+        return one.after.kind->document == "drop" && one.after.name == name &&
+               one.what != config_action::take_over;
+      };
+      if (std::ranges::any_of(plan_.changes, changes_rule)) continue;
+      const std::vector<std::string> saved = texts_in(rule, "formats");
+      for (config_change& change : plan_.changes) {
+        if (!removes_format(change) || std::ranges::count(saved, change.after.name) == 0) continue;
+        change.objections.push_back("the drop rule " + printable(name) +
+                                    " uses it, and may stop matching new lines");
+      }
+    }
     co_return result<>{};
   }
 

@@ -11,8 +11,10 @@
 #include "cmd/oklog/verbs.h"
 #include "features/formats/format_document.h"
 #include "oklog/api/document_api.h"
+#include "oklog/api/saved_question.h"
 #include "oklog/base/text.h"
 #include "oklog/env/real.h"
+#include "oklog/query/calculation.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -23,6 +25,7 @@ struct formats_options {
   bool has_store = false;  // True if the user has named a node.
   std::string format;
   std::string formats;
+  bool anyway = false;
   bool json = false;
   std::vector<std::string> words;  // The subcommand and its argument.
 };
@@ -76,12 +79,12 @@ void print_log_formats(const format_set& known, bool as_json) {
   (void)write_out(as_json ? json_text(ordered_json{{"formats", list}}) + "\n" : columns(rows));
 }
 
-format_set readable_formats(const stored_formats& stored) {
+format_set readable_formats(const stored_formats& stored, bool warns = true) {
   std::vector<format_ptr> custom;
   for (const api::named_edition& one : stored) {
     if (result<format_ptr> parsed = formats::parse_format_document(one.is.text)) {
       custom.push_back(std::move(*parsed));
-    } else {
+    } else if (warns) {
       (void)say("formats", "cannot read the format " + one.name + ": " + parsed.error().what,
                 exit_done);
     }
@@ -149,8 +152,87 @@ env::awaitable<result<>> add_log_format(http::client client, const formats_optio
         " was added. To apply it to older lines, query with -format " + title.name + ".");
   } else {
     print_format_change(o, title.name, "replaced",
-                        " was replaced. Existing drop rules and erasures are not affected.");
+                        " was replaced. Drop rules and erasures keep the version that they saved, "
+                        "but they may stop matching a stream that the new version does not "
+                        "recognize.");
   }
+  co_return result<>{};
+}
+
+// Returns how a change of formats breaks an alert or a managed output, or "" if it does not.
+std::string broken_format_use(const json& job, const format_set& before, const format_set& after) {
+  result<query> q = api::parse_question(text_in(job, "question"));
+  if (!q || !bind_formats(*q, before)) return "";
+  const std::string& named = q->format_name;
+  if (before.find(named) && !after.find(named)) {
+    return "has -format " + named + ", so it fails until you change it or add the format again";
+  }
+  std::vector<field_name> fields;
+  for (const field_name* const name : q->where.fields()) fields.push_back(*name);
+  std::vector<std::string> others;
+  if (const auto calc = calculation::parse(text_in(job, "calc"))) others = calc->field_names();
+  if (const std::string by = text_in(job, "by"); !by.empty()) others.push_back(by);
+  for (const std::string& name : others) fields.emplace_back(name, q->extracted);
+  const format_choice remaining =
+      named.empty() ? format_choice(after) : format_choice::forced(after.find(named));
+  for (const field_name& field : fields) {
+    if (!field.may_have_format() || remaining.may_have_field(field.name())) continue;
+    return "uses the field " + printable(field.name()) + ", which " +
+           (named.empty() ? "no format has any more" : "the format " + named + " no longer has");
+  }
+  return "";
+}
+
+// Compares the cluster's current formats with `previous`.
+env::awaitable<result<>> warn_of_broken_jobs(http::client client, std::string store,
+                                             const stored_formats& previous) {
+  if (previous.empty()) co_return result<>{};
+  const std::string format_kind(formats::format_kind);
+  CO_TRY_LET(const stored_formats current,
+             co_await api::list_documents(client, store, format_kind));
+  const format_set before = readable_formats(previous, false);
+  const format_set after = readable_formats(current, false);
+  const std::vector<std::string> kinds{"alert", "transfer"};
+  for (const std::string& kind : kinds) {
+    CO_TRY_LET(const auto jobs, co_await api::list_documents(client, store, kind));
+    for (const api::named_edition& job : jobs) {
+      const std::string problem = broken_format_use(parse_json(job.is.text), before, after);
+      if (problem.empty()) continue;
+      const std::string noun = kind == "alert" ? "alert " : "managed output ";
+      (void)say("formats", "warning: the " + noun + printable(job.name) + " " + problem, exit_done);
+    }
+  }
+  co_return result<>{};
+}
+
+// Agents stop labelling lines with a removed format, which the drop rules that saved it rely on.
+env::awaitable<result<>> remove_log_format(env::environment env, const formats_options& o,
+                                           document::title title, document::version current) {
+  const std::string url = o.store + "/-/drop";
+  const auto answer = co_await get_search_json(env, url);
+  if (!answer && !o.anyway) {
+    co_return with_context("nothing was changed, because the drop rules cannot be checked",
+                           answer.error());
+  }
+  std::vector<std::string> rules;
+  if (answer) {
+    for (const ordered_json& rule : list_in(answer->json, "rules")) {
+      const std::vector<std::string> saved = texts_in(rule, "formats");
+      if (std::ranges::count(saved, title.name) > 0) rules.push_back(text_in(rule, "name"));
+    }
+  }
+  const std::string effect =
+      "these drop rules use the format " + title.name +
+      ", and may stop matching new lines without it: " + printable(join_with(rules, ", "));
+  if (!rules.empty() && !o.anyway) {
+    co_return fail(errc::invalid, "nothing was changed, because " + effect +
+                                      ". Remove the rules first, or add -anyway");
+  }
+  const http::client client(env);
+  CO_TRY(co_await api::delete_document(client, o.store, title, current));
+  print_format_change(o, title.name, "removed",
+                      " was removed. Agents with -fleet no longer label new lines with it.");
+  if (!rules.empty()) (void)say("formats", "warning: " + effect, exit_done);
   co_return result<>{};
 }
 
@@ -165,21 +247,25 @@ env::awaitable<result<int>> do_formats_action(env::environment env, const format
     co_return code;
   }
   if (!stored) co_return about_usual_node(stored.error(), o.store);
+  const auto old = std::ranges::find(*stored, title.name, &api::named_edition::name);
+  result<> outcome;
   if (action == "add") {
     for (const format_ptr& one : added.custom()) {
-      CO_TRY(co_await add_log_format(client, o, *stored, one));
+      if (outcome) outcome = co_await add_log_format(client, o, *stored, one);
     }
-    co_return exit_done;
-  }
-  const auto old = std::ranges::find(*stored, title.name, &api::named_edition::name);
-  if (action == "show" || old == stored->end()) {
+  } else if (action == "show" || old == stored->end()) {
     CO_TRY_LET(const format_ptr shown, readable_formats(*stored).require(title.name));
     co_return print_log_format(*shown, o.json);
+  } else {
+    CO_TRY(co_await remove_log_format(env, o, title, old->is.at));
   }
-  CO_TRY(co_await api::delete_document(client, o.store, title, old->is.at));
-  print_format_change(o, title.name, "removed",
-                      " was removed. Existing drop rules and erasures are not affected.");
-  co_return exit_done;
+  // Even if `add` has failed, it may have replaced the file's earlier formats.
+  const result<> checked = co_await warn_of_broken_jobs(client, o.store, *stored);
+  if (!outcome) co_return outcome.error();
+  if (checked) co_return exit_done;
+  co_return say("formats",
+                "warning: cannot check the alerts and managed outputs: " + checked.error().what,
+                exit_done);
 }
 
 env::awaitable<int> formats_exit_code(env::environment env, formats_options o, format_set added) {
@@ -193,6 +279,9 @@ std::optional<int> check_formats_usage(const flags& f, const formats_options& o)
   if (o.words.size() != (has_argument ? 2U : 1U) || (!has_argument && action != "list")) {
     return say("formats", "expected `list`, `show NAME`, `add FILE`, `remove NAME` or `test FILE`",
                exit_usage);
+  }
+  if (f.typed("anyway") && action != "remove") {
+    return f.wrong("anyway", "applies only to `oklog formats remove`");
   }
   for (const char* name : {"format", "formats"}) {
     if (!f.typed(name)) continue;
@@ -230,6 +319,7 @@ int run_formats(const std::vector<std::string>& args) {
   f.add("store", o.store, "address of any node");
   declare(f, who);
   f.own_variables();
+  f.add("anyway", o.anyway, "remove the format even if a drop rule uses it");
   f.add("format", o.format, "read the log with this format instead of recognizing one");
   f.add("formats", o.formats, "YAML file with formats to test in addition to the built-in ones");
   f.add_json(o.json);

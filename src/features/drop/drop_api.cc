@@ -15,6 +15,14 @@ constexpr json_struct answered_counts_json([](auto& f, auto& counts) {
   f("rules", counts, answered_taken_json);
 });
 
+std::vector<std::string> saved_format_names(const terms& what) {
+  std::vector<std::string> names;
+  for (const std::string& definition : what.formats) {
+    names.push_back(text_in(parse_json(definition), "name"));
+  }
+  return names;
+}
+
 constexpr json_struct listed_rule_json([](auto& f, auto& r) {
   f("name", r.name);
   f("topics", r.what.topics);
@@ -24,6 +32,7 @@ constexpr json_struct listed_rule_json([](auto& f, auto& r) {
   f("above", r.what.above);
   f.optional("more", r.what.more);
   f.derived("flags", flags_of(r.what));
+  if (!r.what.formats.empty()) f.derived("formats", saved_format_names(r.what));
   f("since", r.since);
   f.optional("author", r.author);
   f("took", r.took, answered_taken_json);

@@ -3,6 +3,7 @@ import gzip
 import json
 import os
 import pathlib
+import re
 import subprocess
 import unittest
 import urllib.error
@@ -99,6 +100,34 @@ class WithoutANode(FormatsCase):
         self.assertEqual((entry["level"], entry["fields"]), ("error", {"buyer": "ann", "amount": "5"}))
         wrong = self.append("wrong.yaml", SHOP.replace("amount: 12", "amount: 13"))
         self.assertIn("wrong.yaml: line 9: ", self.do(None, "formats test", log, "-formats", wrong, code=1))
+
+    def test_a_second_formats_file_is_refused_unless_it_is_used(self):
+        log = self.append("a.log", "SHOPLOG <X> ann paid 5\n")
+        other = self.append("other.yaml", SHOP.replace("name: shop", "name: other").replace("SHOPLOG", "OTHERLOG"))
+        both = ("-formats", self.append("shop.yaml", SHOP), "-formats", other)
+        self.assertIn("separated by lines with ---", self.do(None, "formats test", log, *both, code=2))
+        self.assertIn("separated by lines with ---", self.do(None, "forward", *both, oklog.free_address(), code=2))
+        self.assertEqual(self.do(None, "query -c -where buyer=ann -format shop -files", log, *both), "1\n")
+
+    def test_an_unknown_format_is_reported_with_the_way_to_get_it_from_the_cluster(self):
+        log = self.append("a.log", "hello\n")
+        for command in (("formats", "test", log), ("query", "-where", "task", "-files", log), ("forward", oklog.free_address())):
+            done = oklog.run(command[0], "-format", "celery", *command[1:], stdin=b"")
+            self.assertNotEqual(done.returncode, 0, command)
+            self.assertRegex(done.stderr.decode(), r"does not read the cluster's formats.*"
+                                                   r"`oklog formats show celery > celery.yaml` and add -formats celery.yaml")
+
+    def test_a_search_of_files_warns_once_that_it_does_not_join_entries(self):
+        def warnings(*args, stdin=""):
+            return self.do(None, *args, stdin=stdin).count("never joins lines")
+        log, copy = self.append("a.log", POSTGRES), self.append("b.log", POSTGRES)
+        single = self.append("c.log", POSTGRES.replace("\tfrom items\n", ""))
+        self.assertEqual(warnings("query -where duration>1s", log, copy), 1)
+        self.assertEqual(warnings("query -fields statement -format postgresql -files", log), 1)
+        self.assertEqual(warnings("query -top statement -files -", stdin=POSTGRES), 1)
+        self.assertEqual(warnings("query -where duration>1s", single), 0)
+        self.assertEqual(warnings("query -q select -files", log), 0)
+        self.assertEqual(warnings("grep select", log), 0)
 
 
 class InACluster(FormatsCase):
@@ -207,11 +236,44 @@ class InACluster(FormatsCase):
         self.assertIn("dropped 1 of 2 lines", self.do(node, "drop add ann -where buyer=ann -yes"))
         self.do(node, "formats add -", stdin=SWAPPED)
         self.push(node, "SHOPLOG <O> ann paid 2", "SHOPLOG <O> 7 paid 2")
-        self.do(node, "formats remove shop")
+        self.do(node, "formats remove shop -anyway")
         self.assertEqual(node.stop(), 0)
         self.push(node.start(), "SHOPLOG <O> ann paid 3", "SHOPLOG <O> bob paid 3")
         self.assertEqual([line[12:] for line in self.found(node, "-q", "SHOPLOG")],
                          ["7 paid 2", "ann paid 1", "bob paid 3", "bob paid 7"])
+
+    def test_removing_a_format_that_a_drop_rule_has_saved_requires_anyway(self):
+        node = self.member("n1").start()
+        self.do(node, "formats add -", stdin=SHOP)
+        self.do(node, "config apply - -yes -set prod", stdin=self.do(node, "config export"))
+        self.do(node, "drop add by-buyer -where buyer=ann -yes")
+        self.do(node, "drop add by-text -q noise -yes")
+        refusal = self.do(node, "formats remove shop", code=1)
+        self.assertRegex(refusal, r"by-buyer.*-anyway")
+        self.assertNotIn("by-text", refusal)
+        pruned = self.do(node, "config apply - -yes -set prod -prune", stdin="searches: [{name: all, q: a}]\n", code=1)
+        self.assertIn("the drop rule by-buyer uses it", " ".join(pruned.split()))
+        self.assertIn("shop", self.custom(node))
+        self.assertRegex(self.do(node, "formats remove shop -anyway"), r"(?s)was removed.*warning: .*by-buyer")
+
+        self.do(node, "formats add -", stdin=SHOP)
+        self.do(node, "drop remove by-buyer")
+        self.assertNotIn("warning", self.do(node, "formats remove shop"))
+        self.assertEqual(self.custom(node), {})
+
+    def test_a_change_warns_of_the_alerts_and_outputs_that_it_breaks(self):
+        def warned(verb, stdin=""):
+            return sorted(re.findall(r"warning: the (?:alert|managed output) (\S+)", self.do(node, verb, stdin=stdin)))
+        node = self.member("n1").start()
+        self.do(node, "formats add -", stdin=SHOP)
+        self.do(node, "alert add named -format shop -where amount>9 -more-than 0")
+        self.do(node, "alert add grouped -q paid -by buyer -more-than 0")
+        self.do(node, "alert add summed -q paid -calc sum(amount) -above 100")
+        self.do(node, "alert add unrelated -where user=ann -more-than 0")
+        self.do(node, "standing add copy -where buyer=ann", f"file:{self.where}/copy.log")
+        self.assertEqual(warned("formats add -", SWAPPED), [])
+        self.assertEqual(warned("formats add -", SHOP.replace("{buyer:", "{customer:")), ["copy", "grouped"])
+        self.assertEqual(warned("formats remove shop"), ["named", "summed"])
 
     def test_an_erasure_keeps_its_formats_and_mentions_the_values_that_they_hide(self):
         nodes = first, second = self.three("ingeststore", "ingeststore")
