@@ -118,6 +118,14 @@ std::vector<std::string> harmless_lines() {
 
 }  // namespace
 
+TEST_CASE("multiline: Node's report of an exhausted heap keeps all its frames", "[input]") {
+  require_records_at_any_pace({"FATAL ERROR: Reached heap limit Allocation failed\n"
+                               " 9: 0x7f2af55beefc v8::internal::Factory::AllocateRaw(int)\n"
+                               "10: 0x7f2af575eb4f  [/lib/libnode.so.108]",
+                               "Listening on port 3000"},
+                              "auto");
+}
+
 TEST_CASE(
     "multiline: a stack trace is never joined to an unrelated line or to an earlier stack trace",
     "[input]") {

@@ -281,6 +281,8 @@ class usual_signs {
       traced_ = false;
       return true;
     }
+    // Node pads the numbers of native frames, so they are not indented from the tenth onwards.
+    if (digits_in(line) == 2 && line.substr(2).starts_with(": 0x")) return false;
     if (within_ != trace::none && !ends_trace(line) && goes_on(line)) return false;
     if (line.starts_with("Stack trace:") || is_numbered_frame(line)) return enter(trace::php);
     if (line == "Causes:") return enter(trace::causes);
