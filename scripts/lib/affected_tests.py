@@ -23,7 +23,7 @@ IMPORT = re.compile(r"^(?:from \w+ import (?=\w+_test$)|from (?:\w+\.)?|import )
 # Maps a folder to the word that its tests use in their names, if that word is not the folder's name.
 OTHER_NAMES = {"upkeep": "repair", "coverage": "verdict", "intake": "pushed", "standing": "alerts", "fleet": "agents",
                "agent": "forwarder", "sender": "sessions", "server": "lifecycle", "cases": "case", "ports": "syslog",
-               "drop": "drop_command", "config": "config_files", "hold": "restore"}
+               "drop": "drop_command", "config": "config_files", "hold": "restore", "formats": "custom_formats"}
 KINDS_OF_QUERY = {"cluster_context", "cluster_labels", "cluster_stream", "count_by"}
 
 Test = tuple[str, str]
