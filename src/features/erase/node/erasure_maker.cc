@@ -86,7 +86,9 @@ cluster::formats format_needed_by(const erasure& e) {
 }
 
 cluster::formats reading_needed_by(const parameters& question) {
-  if (!definitions_in(question).empty()) return cluster::log_formats_format;
+  if (!definitions_in(question).empty()) {
+    return cluster::log_formats_format | cluster::reading_format;
+  }
   if (inline_list_bytes(question) > 0) return cluster::more_lists_format;
   return has_reading_mark(question) ? cluster::reading_format : 0;
 }
