@@ -131,14 +131,14 @@ result<query> parse_query(const parameters& params, wall_time now,
                           std::shared_ptr<const entry_list> list = nullptr);
 // A parsed query knows only the built-in log formats. This function adds the custom ones, and looks
 // up `format_name`. Call it before making groupings or field names from `q.extracted`. It may be
-// called again with other formats. If the name is unknown, it fails with `invalid` and a suggestion,
-// and leaves the query unchanged.
+// called again with other formats. If the name is unknown, it fails with `invalid` and a
+// suggestion, and leaves the query unchanged.
 result<> bind_formats(query& q, const format_set& formats);
 // Parses a variation of `original`, such as its edited to_parameters(), with the same formats.
 result<query> parse_query_like(const query& original, const parameters& params,
                                std::shared_ptr<const entry_list> list = nullptr);
-// Like parse_query(), but all texts of a search become patterns, even those that JSON may escape. It is not
-// for searching: saved progress is named after this form, which must never change.
+// Like parse_query(), but all texts of a search become patterns, even those that JSON may escape.
+// It is not for searching: saved progress is named after this form, which must never change.
 result<query> parse_query_for_name(const parameters& params);
 // What another node must be told to find the same records: all but how they are shown, counted and
 // surrounded. parse_query() of it asks the same, whenever. But with conditions that an older node

@@ -21,8 +21,8 @@ bool is_builtin_format(std::string_view name);
 class format_set {
  public:
   format_set() = default;  // Has only the built-in formats.
-  // Adds custom formats. Fails with `invalid` if there are more than `custom_formats_max`, if a name
-  // repeats, or if it belongs to a built-in format.
+  // Adds custom formats. Fails with `invalid` if there are more than `custom_formats_max`, if a
+  // name repeats, or if it belongs to a built-in format.
   static result<format_set> make(std::vector<format_ptr> custom);
   // Has exactly these formats, which may have built-in names. custom() returns all of them.
   static format_set only(std::vector<format_ptr> formats);

@@ -88,9 +88,9 @@ class log_format {
   bool has_field(std::string_view name) const;
 
   // Reads a stored entry, which may have several lines but no final line feed. Returns false, and
-  // leaves `entry` empty, if the text does not fit. If `wanted` is the name of a field, other fields
-  // may be left out, which is faster. Colours, a syslog header and the `pid=N` that the journal
-  // input appends are ignored.
+  // leaves `entry` empty, if the text does not fit. If `wanted` is the name of a field, other
+  // fields may be left out, which is faster. Colours, a syslog header and the `pid=N` that the
+  // journal input appends are ignored.
   bool read(std::string_view text, format_entry& entry, std::string_view wanted = {}) const;
   // Examines a single line without its line feed.
   line_fit fit(std::string_view line) const;
