@@ -198,8 +198,10 @@ env::awaitable<result<>> warn_of_broken_jobs(http::client client, std::string st
     for (const api::named_edition& job : jobs) {
       const std::string problem = broken_format_use(parse_json(job.is.text), before, after);
       if (problem.empty()) continue;
-      const std::string noun = kind == "alert" ? "alert " : "managed output ";
-      (void)say("formats", "warning: the " + noun + printable(job.name) + " " + problem, exit_done);
+      std::string warning =
+          kind == "alert" ? "warning: the alert " : "warning: the managed output ";
+      warning.append(printable(job.name)).append(" ").append(problem);
+      (void)say("formats", warning, exit_done);
     }
   }
   co_return result<>{};

@@ -59,7 +59,7 @@ std::size_t part_strength(const layout_part& part) {
     case part_kind::time:
       return time_part_strength + part.text.size();
     case part_kind::choice:
-      return std::ranges::min(part.choices, {}, &std::string::size).size();
+      return std::ranges::min_element(part.choices, {}, &std::string::size)->size();
     case part_kind::level:
     case part_kind::number:
     case part_kind::duration:

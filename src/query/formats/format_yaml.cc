@@ -33,7 +33,7 @@ result<> check_format_keys(const yaml_node& map, key_list known) {
     const auto distance = [&](std::string_view name) {
       return edit_distance(name, fold_ascii(key.substr(0, format_name_bytes_max)));
     };
-    const std::string_view nearest = std::ranges::min(known, {}, distance);
+    const std::string_view nearest = *std::ranges::min_element(known, {}, distance);
     return format_mistake(
         entry.key, "unknown key \"" + excerpt(key, 40) + "\". " +
                        (distance(nearest) <= 3 ? "Did you mean `" + std::string(nearest) + "`?"
@@ -281,7 +281,10 @@ result<std::vector<format_ptr>> parse_formats(std::string text) {
   if (text.size() > custom_formats_max * format_bytes_max) {
     return fail(errc::invalid, "line 1: the file is too large to hold log formats");
   }
-  result<std::vector<yaml_node>> loaded = load_yaml_strictly(text);
+  // Text in another encoding is not kept, because formats are stored in JSON documents.
+  const bool is_utf8 = text.find('\0') == text.npos && parse_json(json_text(json(text))) == text;
+  const std::string kept_text = is_utf8 ? text : "";
+  result<std::vector<yaml_node>> loaded = load_yaml_strictly(std::move(text));
   if (!loaded) {
     return fail(errc::invalid, std::string(trim_right(loaded.error().what, ".")) +
                                    ". In a log format, put each pattern in single quotes, and "
@@ -290,9 +293,7 @@ result<std::vector<format_ptr>> parse_formats(std::string text) {
   std::vector<yaml_node>& documents = *loaded;
   std::erase_if(documents, [](const yaml_node& document) { return document.is_null(); });
   if (documents.empty()) return fail(errc::invalid, "line 1: the file has no format");
-  // Text in another encoding is not kept, because formats are stored in JSON documents.
-  const bool is_utf8 = text.find('\0') == text.npos && parse_json(json_text(json(text))) == text;
-  std::vector<std::string> texts = document_texts(is_utf8 ? text : "", documents.size());
+  std::vector<std::string> texts = document_texts(kept_text, documents.size());
   texts.resize(documents.size());
   std::vector<format_ptr> formats;
   for (const yaml_node& document : documents) {
