@@ -223,7 +223,8 @@ TEST_CASE("file formats: the saved format has the form of a checkpoint at offset
 
 TEST_CASE("entry joiner: the last entry waits until the caller declares it complete", "[input]") {
   entry_joiner joiner;
-  for (const std::string& line : lines_in(failed_insert + "\n" + checkpoint)) joiner.add(line);
+  const std::string text = failed_insert + "\n" + checkpoint;
+  for (const std::string& line : lines_in(text)) joiner.add(line);
   const log_format* const format = format_set().find("postgresql").get();
   CHECK(joiner.take(format, false) == std::vector<std::size_t>{3});
   CHECK(joiner.take(format, false).empty());

@@ -322,7 +322,7 @@ const loss_scenario copies_journal("file_copies_journal", [] {
   m.write(app_log, private_line(3));
   m.world.run_for(1min);
   CHECK(m.spool.kept.texts().size() == 2);
-  const json status = m.status_with("-system skips /var/log/app.log");
+  json status = m.status_with("-system skips /var/log/app.log");
   m.stop();
   return status;
 });

@@ -321,9 +321,10 @@ TEST_CASE("formats: a line that is built from a random layout gives back its val
     const std::size_t type = random() % 3;
     const std::string value = (type == 0 ? "" : "v") + std::to_string(random());
     const std::string& separator = separators[random() % separators.size()];
-    layout += "{" + name + std::array{":number", ":word", ""}[type] + "}" + separator;
+    const char* const suffix = std::array{":number}", ":word}", "}"}[type];
+    layout.append("{").append(name).append(suffix).append(separator);
     line += value + separator;
-    expected += name + "=" + value + "|";
+    expected.append(name).append("=").append(value).append("|");
   }
   INFO(layout << " on " << line);
   CHECK(fields_by_layout(layout + "end", line + "end") == expected);

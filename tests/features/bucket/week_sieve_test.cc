@@ -185,7 +185,7 @@ TEST_CASE("L14: a weekly index keeps the blocks whose log format may provide a f
   const std::size_t with_label = w.blocks_left({{"where", "statement=" + absent}});
   CHECK(with_label >= 8);
   CHECK(with_label < 16);
-  CHECK(w.blocks_left({{"where", "statement=" + absent}, {"log_format", "postgresql"}}) == 16 * 8);
+  CHECK(w.blocks_left({{"where", "statement=" + absent}, {"log_format", "postgresql"}}) == 128);
 }
 
 TEST_CASE(

@@ -1,6 +1,7 @@
 #include "features/fleet/orders.h"
 
 #include <catch2/catch.hpp>
+#include <optional>
 
 #include "fleet_documents.h"
 
