@@ -1,6 +1,6 @@
 #include "oklog/query/record_writer.h"
 
-#include <cstdio>
+#include <algorithm>
 #include <utility>
 
 #include "oklog/query/added_fields.h"
@@ -10,6 +10,29 @@ namespace oklog {
 namespace {
 
 constexpr std::uint64_t no_time = ~0ULL;
+constexpr std::string_view json_record_start = "{\"ulid\":\"";
+
+// Writes the last `digits` decimal digits of the number.
+void write_time_digits(char* out, std::uint64_t number, std::size_t digits) {
+  for (; digits > 0; number /= 10) out[--digits] = static_cast<char>('0' + number % 10);
+}
+
+void append_ulid_time(std::string& out, std::uint64_t ms) {
+  constexpr std::uint64_t day_ms = 86'400'000;
+  const std::chrono::sys_days day{std::chrono::days(static_cast<std::int64_t>(ms / day_ms))};
+  const std::chrono::year_month_day date(day);
+  const auto year = static_cast<unsigned>(static_cast<int>(date.year()));
+  if (year >= 10'000) out += '1';  // A ULID can hold times up to the year 10889.
+  const std::size_t begin = out.size();
+  char* const text = out.append("YYYY-MM-DDThh:mm:ss.mmmZ").data() + begin;
+  write_time_digits(text, year, 4);
+  write_time_digits(text + 5, static_cast<unsigned>(date.month()), 2);
+  write_time_digits(text + 8, static_cast<unsigned>(date.day()), 2);
+  write_time_digits(text + 11, ms / 3'600'000 % 24, 2);
+  write_time_digits(text + 14, ms / 60'000 % 60, 2);
+  write_time_digits(text + 17, ms / 1000 % 60, 2);
+  write_time_digits(text + 20, ms, 3);
+}
 
 // So that a record of several lines is one on the wire.
 void append_escaped(std::string& out, std::string_view text) {
@@ -42,7 +65,10 @@ void append_json_fields(std::string& out, record_cells& cells, const record_view
 }  // namespace
 
 record_writer::record_writer(output_format format, bool mark_continuations, bool labels)
-    : format_(format), mark_continuations_(mark_continuations), labels_(labels), time_ms_(no_time) {
+    : format_(format),
+      mark_continuations_(mark_continuations),
+      labels_(labels),
+      head_second_(no_time) {
   format_ulid(id_, id_text_);
 }
 
@@ -111,19 +137,28 @@ void record_writer::append_gap(std::string& out) const {
   if (format_ != output_format::json && !cells_) out += "--\n";
 }
 
-// Neighbouring records often share them.
+// The records of a few streams often alternate, so the text of several label sets is kept.
 const std::string& record_writer::labels_text(const labels_ptr& labels) {
-  if (labels == last_labels_) return labels_text_;
-  last_labels_ = labels;
-  labels_text_ = "{";
-  for (const label& l : labels->all()) {
-    if (labels_text_.size() > 1) labels_text_ += ',';
-    append_json_text(labels_text_, l.name);
-    labels_text_ += ':';
-    append_json_text(labels_text_, l.value);
+  constexpr std::size_t kept_sets_max = 256;
+  constexpr std::size_t kept_bytes_max = std::size_t{128} * 1024;
+  if (const auto kept = label_texts_.find(labels.get()); kept != label_texts_.end())
+    return kept->second.second;
+  if (label_texts_.size() >= kept_sets_max || label_text_bytes_ >= kept_bytes_max) {
+    label_texts_.clear();
+    label_text_bytes_ = 0;
   }
-  labels_text_ += '}';
-  return labels_text_;
+  auto& [owner, text] = label_texts_[labels.get()];
+  owner = labels;
+  text = "{";
+  for (const label& l : labels->all()) {
+    if (text.size() > 1) text += ',';
+    append_json_text(text, l.name);
+    text += ':';
+    append_json_text(text, l.value);
+  }
+  text += '}';
+  label_text_bytes_ += text.size();
+  return text;
 }
 
 void record_writer::append_format_fields(std::string& out, const record_view& r) {
@@ -140,16 +175,26 @@ void record_writer::append_format_fields(std::string& out, const record_view& r)
   if (any) out += '}';
 }
 
+// REQUIRES: set_id() was called for the record.
+void record_writer::set_json_head(const record_view& r) {
+  const std::uint64_t ms = r.id.ms();
+  if (ms / 1000 != head_second_ || r.topic != head_topic_) {
+    head_second_ = ms / 1000;
+    head_topic_ = r.topic;
+    json_head_.assign(json_record_start).append(ulid::text_size, '0').append(R"(","time":")");
+    append_ulid_time(json_head_, ms);
+    head_milliseconds_offset_ = json_head_.size() - std::string_view("000Z").size();
+    json_head_.append(R"(","topic":)");
+    append_json_text(json_head_, r.topic);
+  }
+  std::copy_n(id_text_, ulid::text_size, json_head_.data() + json_record_start.size());
+  write_time_digits(json_head_.data() + head_milliseconds_offset_, ms, 3);
+}
+
 void record_writer::append_json(std::string& out, const record_view& r, std::string_view line,
                                 bool context) {
-  if (r.id.ms() != time_ms_) {
-    time_ms_ = r.id.ms();
-    time_text_ = format_ulid_time(r.id);
-  }
-  out.append("{\"ulid\":\"").append(id_text_, ulid::text_size);
-  out.append("\",\"time\":\"").append(time_text_);
-  out.append("\",\"topic\":");
-  append_json_text(out, r.topic);
+  set_json_head(r);
+  out += json_head_;
   if (r.labels != nullptr) out.append(",\"labels\":").append(labels_text(*r.labels));
   if (cells_) append_json_fields(out, *cells_, r, line);
   if (format_fields_) append_format_fields(out, r);
@@ -165,17 +210,9 @@ void append_record(std::string& out, const record_view& r, const query& q) {
 }
 
 std::string format_ulid_time(const ulid& id) {
-  using namespace std::chrono;
-  const sys_time<milliseconds> t{milliseconds(static_cast<std::int64_t>(id.ms()))};
-  const auto day = floor<days>(t);
-  const year_month_day date(day);
-  const hh_mm_ss<milliseconds> clock(t - day);
-  char buffer[64];
-  std::snprintf(buffer, sizeof buffer, "%04d-%02u-%02uT%02d:%02d:%02d.%03dZ", int(date.year()),
-                unsigned(date.month()), unsigned(date.day()), int(clock.hours().count()),
-                int(clock.minutes().count()), int(clock.seconds().count()),
-                int(clock.subseconds().count()));
-  return buffer;
+  std::string text;
+  append_ulid_time(text, id.ms());
+  return text;
 }
 
 }  // namespace oklog

@@ -127,13 +127,12 @@ std::string printable(std::string_view line) {
 }
 
 bool hides_controls(std::string_view text) {
-  while (!text.empty()) {
-    const std::size_t n = plain_prefix(text);
-    if (n == text.size()) return false;
-    text.remove_prefix(n);
-    const utf8_character c = first_character(text);
-    if (c.size > 0 && hidden_or_dangerous(c.code)) return true;
-    text.remove_prefix(std::max<std::size_t>(c.size, 1));
+  // Every character that hidden_or_dangerous() accepts begins with one of these bytes.
+  for (const char lead : {'\xc2', '\xd8', '\xe2'}) {
+    for (std::size_t at = text.find(lead); at != text.npos; at = text.find(lead, at + 1)) {
+      const utf8_character c = first_character(text.substr(at));
+      if (c.size > 0 && hidden_or_dangerous(c.code)) return true;
+    }
   }
   return false;
 }

@@ -16,6 +16,8 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <unordered_map>
+#include <utility>
 
 #include "oklog/query/query.h"
 #include "oklog/query/record_cells.h"
@@ -52,6 +54,7 @@ class record_writer final : public record_packer {
  private:
   void append(std::string& out, const record_view& r, bool context);
   void set_id(const ulid& id);
+  void set_json_head(const record_view& r);
   void append_json(std::string& out, const record_view& r, std::string_view line, bool context);
   void append_format_fields(std::string& out, const record_view& r);
   const std::string& labels_text(const labels_ptr& labels);
@@ -63,12 +66,16 @@ class record_writer final : public record_packer {
   std::string bare_room_;
   ulid id_;
   char id_text_[ulid::text_size];
-  std::uint64_t time_ms_;
-  std::string time_text_;
+  // This is the previous JSON object up to its topic. Within a second, only a few digits change.
+  std::string json_head_;
+  std::uint64_t head_second_;
+  std::string head_topic_;
+  std::size_t head_milliseconds_offset_ = 0;
   std::optional<record_cells> cells_;
   std::optional<extraction> format_fields_;  // Set for format_fields=1.
-  labels_ptr last_labels_;
-  std::string labels_text_;  // of them
+  // Each entry owns its label set, so that the address cannot be reused for another one.
+  std::unordered_map<const label_set*, std::pair<labels_ptr, std::string>> label_texts_;
+  std::size_t label_text_bytes_ = 0;
 };
 
 void append_record(std::string& out, const record_view& r, const query& q);
