@@ -82,7 +82,7 @@ bool possible_id::may_be_part_of(const id_shapes& shapes) const {
          (shapes.uuids && word.size() < uuid_bytes && group <= uuid_group_bytes_max);
 }
 
-std::vector<possible_id> possible_ids(std::string_view piece) {
+std::vector<possible_id> possible_ids(std::string_view piece, bool has_whole_ids) {
   std::vector<possible_id> found;
   std::size_t rest = 0;  // The offset just past the last ID found.
   for (std::size_t begin = 0, end = 0; begin < piece.size(); begin = ++end) {
@@ -90,7 +90,7 @@ std::vector<possible_id> possible_ids(std::string_view piece) {
     possible_id id;
     id.word = piece.substr(begin, end - begin);
     if (id.word.empty() || !std::all_of(id.word.begin(), id.word.end(), is_id_byte)) continue;
-    id.open = begin == 0 || end == piece.size();
+    id.open = !has_whole_ids && (begin == 0 || end == piece.size());
     if (!id.open && !id.is_whole()) continue;
     id.before = piece.substr(rest, begin - rest);
     id.after = piece.substr(end);

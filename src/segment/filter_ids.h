@@ -37,7 +37,8 @@ struct possible_id {
   bool is_whole() const;
   bool may_be_part_of(const id_shapes& shapes) const;
 };
+// If `has_whole_ids` is true, the piece is known not to begin or end inside an ID.
 // REQUIRES: `piece` has been case-folded with fold_ascii().
-std::vector<possible_id> possible_ids(std::string_view piece);
+std::vector<possible_id> possible_ids(std::string_view piece, bool has_whole_ids = false);
 
 }  // namespace oklog

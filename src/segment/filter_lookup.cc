@@ -31,7 +31,16 @@ std::vector<std::uint64_t> hashes_of(std::string_view piece) {
 }  // namespace
 
 result<> filter_lookup::keep_blocks_that_may_hold(std::string_view piece, block_set& candidates) {
-  const std::vector<possible_id> ids = possible_ids(piece);
+  return keep_blocks_with_piece(piece, possible_ids(piece), candidates);
+}
+
+result<> filter_lookup::keep_blocks_with_whole_ids(std::string_view piece, block_set& candidates) {
+  return keep_blocks_with_piece(piece, possible_ids(piece, true), candidates);
+}
+
+result<> filter_lookup::keep_blocks_with_piece(std::string_view piece,
+                                               const std::vector<possible_id>& ids,
+                                               block_set& candidates) {
   if (ids.empty()) return keep_blocks_with_grams_of(piece, candidates);
   block_set as_text = candidates;
   TRY(keep_blocks_with_grams_of(piece, as_text));

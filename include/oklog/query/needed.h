@@ -28,6 +28,8 @@ inline constexpr std::size_t needed_bytes_min = 5;
 struct needed_literal {
   std::vector<std::string> in_ascii;
   std::vector<std::string> elsewhere;
+  // If true, no piece begins or ends inside a longer hex ID or UUID (rule K66).
+  bool has_whole_ids = false;
   friend bool operator==(const needed_literal&, const needed_literal&) = default;
 };
 

@@ -43,6 +43,7 @@ enum class shortcut : std::uint8_t {
   // These make other steps cheaper.
   coarse_ids,
   required_words,
+  whole_ids,
   table_from_rows,
   overlap_check,
   cut_at_limit,

@@ -30,6 +30,8 @@ class filter_lookup {
   result<> keep_blocks_that_may_hold(std::string_view piece, block_set& candidates);
   // Like the above, but also removes blocks that could have `piece` only inside a hex ID or UUID.
   result<> keep_blocks_with_grams_of(std::string_view piece, block_set& candidates);
+  // Like keep_blocks_that_may_hold(), but for a piece that never begins or ends inside an ID.
+  result<> keep_blocks_with_whole_ids(std::string_view piece, block_set& candidates);
   // Returns the words of `piece` that may occur inside an ID.
   static std::vector<std::string> id_parts_of(std::string_view piece);
 
@@ -45,6 +47,8 @@ class filter_lookup {
   // `hashes` is not empty, and the most selective hashes come first.
   virtual result<> keep_blocks_with_bits(const std::vector<std::uint64_t>& hashes,
                                          block_set& candidates) = 0;
+  result<> keep_blocks_with_piece(std::string_view piece, const std::vector<possible_id>& ids,
+                                  block_set& candidates);
   result<> keep_blocks_with(const possible_id& id, block_set& candidates);
 };
 

@@ -13,8 +13,9 @@ namespace oklog {
 
 class filter_question {
  public:
-  // `filters` must outlive this object.
-  explicit filter_question(filter_lookup& filters) : filters_(filters) {}
+  // `filters` must outlive this object. `uses_whole_ids` switches the shortcut whole-ids on.
+  explicit filter_question(filter_lookup& filters, bool uses_whole_ids = true)
+      : filters_(filters), uses_whole_ids_(uses_whole_ids) {}
 
   // Removes the blocks that cannot match from `candidates`.
   result<> narrow(block_set& candidates, const needed& literals);
@@ -22,17 +23,24 @@ class filter_question {
   result<> narrow(block_set& candidates, const std::vector<needed_literal>& all);
   // Returns the candidates in which a match could occur only inside an ID.
   result<block_set> only_within_ids(const block_set& candidates, const needed& literals);
+  // Returns the candidates in which a match could only begin or end inside an ID.
+  result<block_set> only_within_longer_ids(const block_set& candidates, const needed& literals);
   // Returns the candidates that lack the words that condition number `test` of `search` requires.
   result<block_set> lacking_words(const search_filter& search, std::size_t test,
                                   const block_set& candidates);
+  // Returns how many literals were looked up with the shortcut whole-ids.
+  std::size_t whole_id_lookups() const { return whole_id_lookups_; }
 
  private:
   using lookup = result<> (filter_lookup::*)(std::string_view, block_set&);
+  bool applies_whole_ids(const needed_literal& literal, const block_set& candidates) const;
   result<block_set> holders_of(const needed_literal& literal, const block_set& ascii,
                                const block_set& candidates, lookup keep);
   result<> keep_possible(const needed& literals, block_set& candidates, lookup keep);
 
   filter_lookup& filters_;
+  bool uses_whole_ids_;
+  std::size_t whole_id_lookups_ = 0;
 };
 
 // Keeps the candidates that `passes` accepts, given one flag per set that shows whether the set

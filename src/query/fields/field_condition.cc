@@ -356,6 +356,10 @@ field_needs needs_of_value(std::string_view value, bool ignore_case) {
   out.any_case = ignore_case;
   add_text(value, out);
   add_literal(out);
+  // The parsers never cut a value out of a longer ID (rule K66). However, a control character may
+  // be written as \a, \b or \f, whose letter would become part of an ID that follows it.
+  const bool has_whole_ids = value.find_first_of("\a\b\f") == std::string_view::npos;
+  for (needed_literal& literal : out.literals) literal.has_whole_ids = has_whole_ids;
   return out;
 }
 

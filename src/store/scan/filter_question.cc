@@ -1,5 +1,6 @@
 #include "oklog/store/filter_question.h"
 
+#include <algorithm>
 #include <map>
 
 namespace oklog {
@@ -30,6 +31,15 @@ result<block_set> filter_question::only_within_ids(const block_set& candidates,
   return with_ids;
 }
 
+result<block_set> filter_question::only_within_longer_ids(const block_set& candidates,
+                                                          const needed& literals) {
+  block_set as_whole = candidates;
+  TRY(keep_possible(literals, as_whole, &filter_lookup::keep_blocks_with_whole_ids));
+  block_set within = candidates;
+  within -= as_whole;
+  return within;
+}
+
 result<block_set> filter_question::lacking_words(const search_filter& search, std::size_t test,
                                                  const block_set& candidates) {
   block_set possible = candidates;
@@ -43,9 +53,25 @@ result<block_set> filter_question::lacking_words(const search_filter& search, st
   return lacking;
 }
 
+bool filter_question::applies_whole_ids(const needed_literal& literal,
+                                        const block_set& candidates) const {
+  const auto has_hex_word = [](const std::string& piece) {
+    return !filter_lookup::id_parts_of(piece).empty();
+  };
+  if (!uses_whole_ids_ || !literal.has_whole_ids) return false;
+  if (std::ranges::none_of(literal.in_ascii, has_hex_word)) return false;
+  block_set with_ids = candidates;
+  filters_.keep_blocks_with_ids([](const id_shapes&) { return true; }, with_ids);
+  return !with_ids.empty();
+}
+
 // More n-grams can be required of a block whose text is all ASCII (rule K22).
 result<block_set> filter_question::holders_of(const needed_literal& literal, const block_set& ascii,
                                               const block_set& candidates, lookup keep) {
+  if (keep == &filter_lookup::keep_blocks_that_may_hold && applies_whole_ids(literal, candidates)) {
+    keep = &filter_lookup::keep_blocks_with_whole_ids;
+    ++whole_id_lookups_;
+  }
   block_set in_ascii = ascii;
   for (const std::string& piece : literal.in_ascii) {
     TRY((filters_.*keep)(piece, in_ascii));

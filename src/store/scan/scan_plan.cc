@@ -27,6 +27,7 @@ shortcut_set suitable_shortcuts(const scan_plan& plan) {
       {shortcut::result_cache, plan.counting && cacheable},
       {shortcut::coarse_ids, plan.accepts(batch_kind::groups)},
       {shortcut::required_words, q.match->everything() && q.where.asks_text()},
+      {shortcut::whole_ids, !q.match->everything() || q.where.asks_text()},
       {shortcut::table_from_rows, plan.accepts(batch_kind::shaped_lines)},
       {shortcut::overlap_check, plan.counting},
       {shortcut::cut_at_limit, limited},

@@ -115,6 +115,7 @@ class file_selector::state {
   bool may_count(file_visit& file) const;
   bool has_erased(const ulid& min, const ulid& max, std::string_view topic) const;
   bool count_topic(const std::string& topic, std::uint64_t records, std::uint32_t span);
+  result<> prune_by_search(file_visit& file, filter_question& filters, const streams_look& look);
   result<> find_id_parts(file_visit& file);
   void flush_counts();
 
@@ -386,14 +387,23 @@ result<> file_selector::state::prune_ngrams(file_visit& file) {
   const streams_look look = q_.where.asks_records() ? look_at_streams(file) : streams_look{};
   if (literals_.everything() && look.open == 0 && q_.where.search() == nullptr) return {};
   block_set& candidates = file.candidates;
-  filter_question filters(file.filters.emplace(file.segment));
+  filter_question filters(file.filters.emplace(file.segment), plan_.uses(shortcut::whole_ids));
   TRY(filters.narrow(candidates, literals_));
   const std::size_t before = candidates.count();
   TRY(filters.narrow(candidates, q_.where.needed(look.some ? look.open : 0)));
   // The skipped blocks may have had lines that match by a label which is unknown.
   if (candidates.count() < before && look.unknown) out_.stats.unlabelled = true;
+  if (q_.where.search() != nullptr && !candidates.empty()) {
+    TRY(prune_by_search(file, filters, look));
+  }
+  out_.stats.profile.note(shortcut::whole_ids, filters.whole_id_lookups());
+  return {};
+}
+
+result<> file_selector::state::prune_by_search(file_visit& file, filter_question& filters,
+                                               const streams_look& look) {
   const search_filter* const search = q_.where.search();
-  if (search == nullptr || candidates.empty()) return {};
+  block_set& candidates = file.candidates;
   std::vector<test_bits> absent(candidates.blocks());
   for (std::size_t test = 0; test < search->size(); ++test) {
     TRY_LET(const block_set lacking, filters.lacking_words(*search, test, candidates));
@@ -425,6 +435,11 @@ result<> file_selector::state::find_id_parts(file_visit& file) {
   TRY_LET(const block_set within_ids, filters.only_within_ids(file.candidates, literals_));
   if (!within_ids.empty()) file.parts.resize(file.footer.blocks.size());
   within_ids.for_each([&](std::size_t i) { file.parts[i] = parts_; });
+  if (!plan_.uses(shortcut::whole_ids)) return {};
+  // A condition would have skipped these blocks, so the client may suggest one.
+  TRY_LET(const block_set avoidable, filters.only_within_longer_ids(within_ids, literals_));
+  out_.stats.profile.note_declined(shortcut::whole_ids, decline_reason::may_match,
+                                   avoidable.count());
   return {};
 }
 
