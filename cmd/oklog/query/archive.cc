@@ -41,8 +41,9 @@ std::string archive_summary(archive_answer a) {
   return to_json(a.covered, a.stats);
 }
 
-int verdict(const query_options& o, const archive_answer& a, bool found, duration took) {
-  explain_summary(o, archive_summary(a), took);
+int verdict(const query_options& o, const archive_answer& a, bool found, duration took,
+            std::string_view first_records = {}) {
+  explain_summary(o, archive_summary(a), took, false, first_records);
   say_coverage(a.covered);
   if (a.covered.state == coverage_state::partial && !o.allow_partial) return exit_partial;
   return found ? exit_done : exit_failed;
@@ -64,7 +65,7 @@ env::awaitable<int> print_last_of(env::environment e, const query_options& o, ar
   if (last.kept() || last.empty()) {
     const bool read = last.for_each_reversed([&](std::string_view line) { return to.line(line); });
     if (!read || !to.finish()) co_return exit_done;
-    co_return verdict(o, answer, !last.empty(), e.clock.boot() - begun);
+    co_return verdict(o, answer, !last.empty(), e.clock.boot() - begun, to.first_records());
   }
   explain_first_pass(o, archive_summary(answer), e.clock.boot() - begun);
   begun = e.clock.boot();
@@ -75,7 +76,7 @@ env::awaitable<int> print_last_of(env::environment e, const query_options& o, ar
   answer = co_await a.search(*again, print, nullptr);
   answer.covered.add(found);
   if (!to.finish()) co_return exit_done;
-  co_return verdict(o, answer, to.found(), e.clock.boot() - begun);
+  co_return verdict(o, answer, to.found(), e.clock.boot() - begun, to.first_records());
 }
 
 // Only so long as there are lines: spans without end would be too many.
@@ -127,7 +128,7 @@ env::awaitable<int> query_archive(env::environment e, const flags& f, query_opti
   const answer_taker print = [&](std::string_view bytes) { return read = to.feed(bytes); };
   const archive_answer answer = co_await source.search(*q, print, nullptr);
   if (!read || !to.finish()) co_return exit_done;
-  co_return verdict(o, answer, to.found(), e.clock.boot() - begun);
+  co_return verdict(o, answer, to.found(), e.clock.boot() - begun, to.first_records());
 }
 
 bool send_output(scan& from, const answer_taker& take) {

@@ -9,6 +9,7 @@
 
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/progress.h"
+#include "cmd/oklog/query/id_hint.h"
 #include "oklog/base/json.h"
 #include "oklog/base/text.h"
 #include "oklog/query/record_writer.h"
@@ -219,8 +220,9 @@ bool figures_withheld(const http::client_response& r) {
   return r.header("X-Oklog-Statistics") == "withheld";
 }
 
-void explain_end(const query_session& s, const http::client_response& r, duration took) {
-  explain_summary(s.options, summary_of(r), took, figures_withheld(r));
+void explain_end(const query_session& s, const http::client_response& r, duration took,
+                 std::string_view first_records) {
+  explain_summary(s.options, summary_of(r), took, figures_withheld(r), first_records);
 }
 
 void explain_result(const query_session& s, const http::client_response& r, std::string_view body,
@@ -251,8 +253,8 @@ void explain_texts(const query_options& o, std::size_t files, std::uint64_t byte
                plan_row("plan", "read every line, because text files have no indexes").c_str());
 }
 
-void explain_summary(const query_options& o, std::string_view summary, duration took,
-                     bool withheld) {
+void explain_summary(const query_options& o, std::string_view summary, duration took, bool withheld,
+                     std::string_view first_records) {
   const auto said = parse_summary(summary);
   if (o.explains()) {
     end_progress();
@@ -262,11 +264,8 @@ void explain_summary(const query_options& o, std::string_view summary, duration 
     std::fputs(table.c_str(), stderr);
     if (said) std::fputs(explain_plan(o, said->stats, withheld).c_str(), stderr);
   }
-  if (!said || said->stats.id_part_blocks == 0) return;
-  (void)complain(
-      "the search word looks like part of an ID, but the index contains only whole IDs, so " +
-      with_commas(said->stats.id_part_blocks) +
-      " block(s) had to be read from the bucket. Searching for the whole ID is much faster");
+  const std::string hint = said ? id_hint(o, said->stats, first_records) : "";
+  if (!hint.empty()) (void)complain(hint);
 }
 
 std::string explain_plan(const query_options& o, const query_stats& stats, bool withheld) {

@@ -12,12 +12,13 @@ namespace oklog::cmd {
 void explain_head(const query_session& s, const http::client_request& asked,
                   const http::client_response& r, duration took);
 
-// Prints the report for a summary in JSON. Without -v or -explain, this only warns about an
-// expensive search of the bucket. `withheld` is true if the token may not see the figures.
+// Prints the report for a summary in JSON. Without -v or -explain, this only prints the hint of
+// id_hint(), which gets `first_records`. `withheld` is true if the token may not see the figures.
 void explain_summary(const query_options& o, std::string_view summary, duration took,
-                     bool withheld = false);
+                     bool withheld = false, std::string_view first_records = {});
 // Prints the report for a response with lines, which must have been read to its end.
-void explain_end(const query_session& s, const http::client_response& r, duration took);
+void explain_end(const query_session& s, const http::client_response& r, duration took,
+                 std::string_view first_records = {});
 // Prints the report for a response whose `body` is one JSON object, such as a table of counts.
 void explain_result(const query_session& s, const http::client_response& r, std::string_view body,
                     duration took);

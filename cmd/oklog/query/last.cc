@@ -63,7 +63,7 @@ env::awaitable<int> print_last(query_session& s, answer_printer& to) {
     const bool wanted =
         last.for_each_reversed([&](std::string_view line) { return to.line(line); });
     if (!wanted || !to.finish()) co_return exit_done;
-    explain_end(s, *answer, s.env.clock.boot() - begun);
+    explain_end(s, *answer, s.env.clock.boot() - begun, to.first_records());
     co_return verdict(s, covered, !last.empty());
   }
   // Too much to hold, or lines around each match: now that it is known where they begin, once more
@@ -77,7 +77,7 @@ env::awaitable<int> print_last(query_session& s, answer_printer& to) {
   if (!again) co_return exit_error;
   const auto early = co_await print_body(*again, to);
   if (early) co_return *early;
-  explain_end(s, *again, s.env.clock.boot() - begun_again);
+  explain_end(s, *again, s.env.clock.boot() - begun_again, to.first_records());
   covered.add(covered_by(*again));  // what the first one lacked may have been among the last
   co_return verdict(s, covered, to.found());
 }

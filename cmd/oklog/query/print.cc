@@ -14,7 +14,13 @@ answer_printer::answer_printer(const query_options& o)
   if (o.table.rows) table_.emplace(o);
 }
 
+void answer_printer::keep_first_records(std::string_view bytes) {
+  constexpr std::size_t kept_bytes_max = std::size_t{64} * 1024;
+  if (!count_) first_records_ += bytes.substr(0, kept_bytes_max - first_records_.size());
+}
+
 bool answer_printer::feed(std::string_view bytes) {
+  keep_first_records(bytes);
   if (wanted_ || table_ || pod_prefix_) {
     lines_.feed(bytes, [this](std::string_view text) { add(text); });
   } else if (json_ || count_) {
@@ -27,6 +33,8 @@ bool answer_printer::feed(std::string_view bytes) {
 }
 
 bool answer_printer::line(std::string_view text) {
+  keep_first_records(text);
+  keep_first_records("\n");
   add(text);
   return flush(write_bytes);
 }
@@ -119,7 +127,7 @@ env::awaitable<int> print_all(query_session& s, answer_printer& to) {
   }
   const auto early = co_await print_body(*answer, to);
   if (early) co_return *early;
-  explain_end(s, *answer, s.env.clock.boot() - begun);
+  explain_end(s, *answer, s.env.clock.boot() - begun, to.first_records());
   co_return verdict(s, covered_by(*answer), to.found());
 }
 

@@ -39,8 +39,11 @@ class answer_printer {
   bool unread() const { return unread_; }
   // Something was found: a record, or a count that is not 0.
   bool found() const { return found_ || records_.records() > 0; }
+  // Returns the beginning of the response, in which a hint can look for a field's name.
+  std::string_view first_records() const { return first_records_; }
 
  private:
+  void keep_first_records(std::string_view bytes);
   void add(std::string_view text);
   std::string with_pod_as_origin(std::string_view record);
   bool flush(std::size_t least = 1);
@@ -57,6 +60,7 @@ class answer_printer {
   bool begun_ = false;
   bool unread_ = false;
   std::string out_;
+  std::string first_records_;
 };
 
 // Prints the whole body. Nothing where it came whole; else the exit code, all having been said.
