@@ -153,6 +153,9 @@ struct field_survey {
   std::span<const text_field> wrapped;  // From embedded lines. Only the names are valid.
   bool has_values = false;  // If true, the last entry for a name in `own` holds its value.
   bool complete = true;     // False if there were too many names to list.
+  // If the line has an object that is not valid JSON, its values point into this repaired copy.
+  std::string_view mended = {};
+  std::string_view unmended = {};  // The rest of the line, starting at that object.
 };
 
 struct line_shape {

@@ -44,6 +44,7 @@ enum class shortcut : std::uint8_t {
   coarse_ids,
   required_words,
   whole_ids,
+  template_fields,
   table_from_rows,
   overlap_check,
   cut_at_limit,

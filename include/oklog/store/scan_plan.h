@@ -24,6 +24,8 @@ class scan_plan {
   const bool copies_blocks;  // The receiver of the matches accepts compressed blocks.
 
   bool uses(shortcut s) const { return planned_.has(s); }
+  // This is for shortcuts that depend on the block rather than the query, so no plan lists them.
+  bool allows(shortcut s) const { return !disabled_.has(s); }
   bool accepts(batch_kind kind) const { return counting && empty.accepts(kind); }
   label_classifier& labels() const { return *labels_; }
   // Adds the plan to `profile`, with the label sets that were evaluated since the last call.

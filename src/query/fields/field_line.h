@@ -24,6 +24,9 @@ class field_line {
   // Returns true if front() follows the JSON.
   bool json_is_first() const { return json_is_first_; }
   const json_object& json() const { return json_; }
+  // If json() was read from a repaired copy, these return the copy and the text that it came from.
+  std::string_view mended() const { return mended_; }
+  std::string_view unmended() const { return unmended_; }
 
  private:
   void read_valid(std::string_view text);
@@ -31,6 +34,8 @@ class field_line {
   void take_json(std::string_view front);
 
   std::string_view front_;
+  std::string_view mended_;
+  std::string_view unmended_;
   bool has_json_ = false;
   bool has_json_within_ = false;
   bool json_is_first_ = false;

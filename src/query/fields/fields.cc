@@ -40,6 +40,7 @@ void field_line::read_strictly(std::string_view text, field_texts& texts) {
   if (!line_text::is_whole(text, false)) text = line_text(text, false).view();
   text = texts.uncoloured(text);
   front_ = text;
+  mended_ = unmended_ = {};
   has_json_ = has_json_within_ = json_is_first_ = false;
   read_valid(text);
 }
@@ -51,7 +52,10 @@ void field_line::read_loose(std::string_view text, field_texts& texts) {
   std::string_view after = text.substr(begin);
   if (begin > 0 && json_.read(after)) return take_json(before);  // zap writes JSON after a tab.
   const std::optional<std::string> mended = take_loose_objects(after);
-  if (!mended || !json_.read(texts.copied(*mended))) return;
+  if (!mended) return;
+  mended_ = texts.copied(*mended);
+  unmended_ = text.substr(begin);
+  if (!json_.read(mended_)) return;
   if (after.empty()) return take_json(before);
   json_is_first_ = trim(before).empty();
   if (json_is_first_) return take_json(after);
@@ -426,7 +430,8 @@ field_survey field_reader::survey(std::string_view text) {
   const std::size_t own = b_->of_line.survey(b_->fields);
   const std::span<const text_field> all = b_->fields.all();
   const bool json = b_->line.has_json() || b_->line.has_json_within();
-  return {all.first(own), all.subspan(own), !json, !b_->fields.full()};
+  return {all.first(own),     all.subspan(own),  !json,
+          !b_->fields.full(), b_->line.mended(), b_->line.unmended()};
 }
 
 field_survey field_reader::survey_wrapped(const wrapped_line& wrapped) {
@@ -439,7 +444,7 @@ field_survey field_reader::survey_wrapped(const wrapped_line& wrapped) {
 field_values field_reader::find_surveyed(std::string_view name) {
   b_->values.clear();
   const bool there = name == level_field ? b_->find_custom_level(b_->values)
-                                         : b_->of_line.find_own(name, b_->values);
+                                         : b_->of_line.find_surveyed(name, b_->values);
   return {there ? truth::yes : truth::no, b_->values};
 }
 

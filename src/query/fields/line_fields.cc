@@ -160,12 +160,28 @@ void line_fields::list(field_list& out) {
 
 std::size_t line_fields::survey(field_list& out) {
   wrapped_.clear();
+  const std::size_t first = out.size();
   if (!line_.front().empty()) list_front(out);
-  if (line_.has_json() || line_.has_json_within()) members_.list_names(out);
+  const bool has_members = line_.has_json() || line_.has_json_within();
+  has_surveyed_ = has_members && !out.full();
+  if (has_surveyed_)
+    surveyed_.assign(out.all().begin() + static_cast<std::ptrdiff_t>(first), out.all().end());
+  if (has_members) members_.list_names(out);
   const std::size_t own = out.size();
   complete_wrapped();
   for (const wrapped_line& wrapped : wrapped_) survey_in(wrapped, out);
   return own;
+}
+
+bool line_fields::find_surveyed(std::string_view name, value_list& out) {
+  const bool is_listed = name != url_path_field && name.size() < field_name_bytes_max;
+  if (!has_surveyed_ || !is_listed) return find_own(name, out);
+  if (line_.has_json() && members_.find(name, out)) return true;
+  const auto last = std::find_if(surveyed_.rbegin(), surveyed_.rend(),
+                                 [name](const text_field& f) { return f.name == name; });
+  if (last == surveyed_.rend()) return line_.has_json_within() && members_.find(name, out);
+  out.push_back(last->value);
+  return true;
 }
 
 void line_fields::survey_in(const wrapped_line& wrapped, field_list& out) {

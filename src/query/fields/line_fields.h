@@ -36,6 +36,8 @@ class line_fields {
   // These append the names for a `field_survey`. survey() returns where the line's own names end.
   std::size_t survey(field_list& out);
   void survey_in(const wrapped_line& wrapped, field_list& out);
+  // Like find_own(), but reuses the work of survey(), which must have been called for this line.
+  bool find_surveyed(std::string_view name, value_list& out);
 
  private:
   struct inner_line;
@@ -60,6 +62,8 @@ class line_fields {
   field_members members_;
   std::vector<head_field> heads_;
   value_list request_parts_;
+  std::vector<text_field> surveyed_;   // The fields that survey() has found outside the JSON.
+  bool has_surveyed_ = false;          // If false, `surveyed_` is not valid.
   std::vector<wrapped_line> wrapped_;  // Lines embedded in pairs are added as the pairs are read.
   std::unique_ptr<inner_line> inner_;
 };

@@ -11,6 +11,7 @@ namespace oklog {
 namespace {
 
 constexpr int mended_depth_max = 32;
+constexpr std::size_t mended_bytes_reserved = 1000;
 
 bool begins_with_one_of(std::string_view text, std::string_view bytes) {
   return !text.empty() && bytes.find(text.front()) != bytes.npos;
@@ -25,7 +26,7 @@ bool follows_json_value(std::string_view rest, char closing) {
 
 class json_mender {
  public:
-  explicit json_mender(std::string_view text) : rest_(text) {}
+  explicit json_mender(std::string_view text) : rest_(text) { out_.reserve(mended_bytes_reserved); }
 
   std::string_view rest() const { return rest_; }
   std::string_view written() const { return out_; }

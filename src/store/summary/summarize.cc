@@ -4,9 +4,12 @@
 #include <deque>
 
 #include "oklog/base/bytes.h"
+#include "oklog/base/text.h"
+#include "oklog/query/line_templates.h"
 #include "store/scan/columns/column_field.h"
 #include "store/scan/series/block_levels.h"
 #include "store/summary/value_census.h"
+#include "store/summary/value_locator.h"
 
 namespace oklog {
 namespace {
@@ -15,6 +18,7 @@ constexpr std::size_t summary_names_max = 256;  // The maximum number of field n
 
 struct summary_readers {
   field_reader text;
+  line_templates templates;
   columns::reader block;
   column_field field;
 };
@@ -23,21 +27,21 @@ class block_census {
  public:
   explicit block_census(summary_readers& readers) : in_(readers) { (void)find("level"); }
 
-  void add_text(encoded_block& block, const batch& records) {
+  void add_text(encoded_block& block, const batch& records, bool uses_templates) {
     std::vector<line_level> levels;
     levels.reserve(records.records());
-    bool only_levels = true;
-    records.for_each([&](const record_view& r) {
-      add_line(r.text);
-      levels.push_back(in_.text.surveyed_level(r.text));
-      if (levels.back() != line_level::none) {
-        level().values.add(name(levels.back()));
-      } else if (level().line == line_) {
-        only_levels = false;
-        level().add(in_.text.find_surveyed("level"));
-      }
-    });
-    store_levels(block, levels, only_levels && complete_);
+    if (uses_templates) {
+      for (const grouped_line& line : in_.templates.group(records))
+        levels.push_back(add_grouped(line));
+    } else {
+      records.for_each(
+          [&](const record_view& r) { levels.push_back(add_with_level(r.text, nullptr)); });
+    }
+    for (const line_group& group : groups_) {
+      if (group.repeats == 0) continue;
+      for (const auto& [values, text] : group.constants) values->add(text, group.repeats);
+    }
+    store_levels(block, levels, only_levels_ && complete_);
   }
 
   // REQUIRES: `in_.block` is open and was encoded with version 5 of the field rules or later.
@@ -69,19 +73,30 @@ class block_census {
     field_name name;
     value_census values = {};
     std::uint32_t line = 0;  // The number of the last line that had this field.
+  };
 
-    void add(const field_values& found) {
-      if (found.values.size() == 1) return values.add(found.values.front());
-      if (found.there == truth::yes) values.give_up();
-    }
+  // Records what the first line of a group has added, so that the others need not be parsed. Adding
+  // constants last is safe, because a census depends only on the order in which new values appear.
+  struct line_group {
+    struct variable {
+      value_census* values;
+      std::size_t offset;
+      std::size_t size;
+    };
+
+    line_level level = line_level::none;
+    bool is_located = true;     // False if the position of some value is unknown.
+    std::uint32_t repeats = 0;  // The number of lines whose constants have yet to be added.
+    std::vector<std::pair<value_census*, std::string>> constants;
+    std::vector<variable> variables;
   };
 
   counted_name& level() { return names_.front(); }
 
   // Returns null if the name is omitted from the summary.
   counted_name* find(std::string_view name) {
-    if (!is_summarized(name)) return nullptr;
     if (const auto number = numbers_.find(name)) return &names_[*number];
+    if (!is_summarized(name)) return nullptr;
     if (names_.size() == summary_names_max) {
       every_name_ = false;
       return nullptr;
@@ -91,17 +106,67 @@ class block_census {
     return &names_.back();
   }
 
+  line_level add_grouped(const grouped_line& line) {
+    const auto& [text, number] = line;
+    if (number == grouped_line::no_group) return add_with_level(text, nullptr);
+    if (number == groups_.size()) {
+      line_group& group = groups_.emplace_back();
+      return group.level = add_with_level(text, &group);
+    }
+    line_group& group = groups_[number];
+    if (!group.is_located) return add_with_level(text, nullptr);
+    ++group.repeats;
+    for (const auto& [values, offset, size] : group.variables) {
+      if (!values->given_up()) values->add(text.substr(offset, size));
+    }
+    return group.level;
+  }
+
+  // In this function and the next two, `group` is null unless the line is the first of its group.
+  line_level add_with_level(std::string_view text, line_group* group) {
+    add_line(text, group);
+    const line_level found = in_.text.surveyed_level(text);
+    if (found != line_level::none) {
+      const std::string_view word = name(found);
+      add_values(level().values, {truth::yes, {&word, 1}}, group);
+    } else if (level().line == line_) {
+      only_levels_ = false;
+      add_values(level().values, in_.text.find_surveyed("level"), group);
+    }
+    return found;
+  }
+
   // Adds all fields of the line except its level.
-  void add_line(std::string_view text) {
+  void add_line(std::string_view text, line_group* group = nullptr) {
     ++line_;
     const field_survey survey = in_.text.survey(text);
+    if (group != nullptr) locator_.use(text, survey);
     note_unknown(survey);
     for (auto field = survey.own.rbegin(); field != survey.own.rend(); ++field) {
       counted_name* const one = find(field->name);
       if (one == nullptr || std::exchange(one->line, line_) == line_ || one == &level()) continue;
-      if (one->values.given_up() || !one->name.may_be_in(text)) continue;
-      one->add(survey.has_values ? field_values{truth::yes, {&field->value, 1}}
-                                 : in_.text.find_surveyed(field->name));
+      if (one->values.given_up()) continue;
+      const bool is_verbatim = value_locator::is_part_of(field->name, text);
+      if (!is_verbatim && !one->name.may_be_in(text)) continue;
+      add_values(one->values,
+                 survey.has_values ? field_values{truth::yes, {&field->value, 1}}
+                                   : in_.text.find_surveyed(field->name),
+                 group);
+    }
+  }
+
+  void add_values(value_census& values, const field_values& found, line_group* group) {
+    if (found.there != truth::yes) return;
+    if (found.values.size() != 1) return values.give_up();
+    const std::string_view value = found.values.front();
+    values.add(value);
+    if (group == nullptr || values.given_up()) return;
+    if (std::ranges::none_of(value, is_digit)) {
+      group->constants.emplace_back(&values, value);
+    } else if (const auto offset = locator_.offset_of(value)) {
+      group->variables.push_back({&values, *offset, value.size()});
+    } else {
+      group->is_located = false;
     }
   }
 
@@ -161,7 +226,10 @@ class block_census {
   summary_readers& in_;
   value_dictionary numbers_;  // Maps names to indexes into `names_`.
   std::deque<counted_name> names_;
+  std::vector<line_group> groups_;
+  value_locator locator_;
   std::uint32_t line_ = 0;
+  bool only_levels_ = true;  // False if a line without a level has a field of that name.
   bool every_name_ = true;
   bool complete_ = true;  // False if some line had too many fields to examine.
 };
@@ -180,7 +248,7 @@ field_summary summarize_streams(const batch& records) {
 
 }  // namespace
 
-result<block_summary> summarize(encoded_block& block, const batch& records) {
+result<block_summary> summarize(encoded_block& block, const batch& records, shortcut_set disabled) {
   thread_local summary_readers readers;
   block_census census(readers);
   if (block.header.columnar) {
@@ -189,7 +257,7 @@ result<block_summary> summarize(encoded_block& block, const batch& records) {
   if (block.header.columnar && has_valid_line_levels(readers.block.rules())) {
     TRY(census.add_columns());
   } else {
-    census.add_text(block, records);
+    census.add_text(block, records, !disabled.has(shortcut::template_fields));
   }
   block_summary summary = census.finish();
   summary.fields.push_back(summarize_streams(records));

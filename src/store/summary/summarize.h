@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "oklog/query/fields.h"
+#include "oklog/query/shortcuts.h"
 #include "oklog/segment/block_values.h"
 #include "oklog/segment/summaries.h"
 
@@ -19,7 +20,9 @@ inline bool is_summarized(std::string_view name) {
 inline constexpr std::string_view summary_of_streams;
 
 // Summarizes `block`, whose records are `records`, and adds a levels column to the header of a text
-// or template block. Fails if the block's columns cannot be read.
-result<block_summary> summarize(encoded_block& block, const batch& records);
+// or template block. Fails if the block's columns cannot be read. Such a block's lines are parsed
+// once per template unless `disabled` has `template_fields`. Several threads may call this at once.
+result<block_summary> summarize(encoded_block& block, const batch& records,
+                                shortcut_set disabled = {});
 
 }  // namespace oklog

@@ -201,7 +201,9 @@ result<bool> block_view::read_levels(std::vector<line_level>& out) {
   }
   TRY(text());
   TRY_LET(const batch all, records());
-  std::string packed = pack_levels(all);
+  const bool uses_templates = plan.allows(shortcut::template_fields);
+  if (uses_templates) stats.profile.note(shortcut::template_fields, 1);
+  std::string packed = pack_levels(all, uses_templates);
   unpack_levels(packed, out);
   if (cache != nullptr) cache->keep_levels(ref().offset, std::move(packed));
   return false;

@@ -5,6 +5,7 @@
 #include "oklog/base/bytes.h"
 #include "oklog/base/text.h"
 #include "oklog/query/fields.h"
+#include "oklog/query/line_templates.h"
 #include "oklog/segment/block_values.h"
 #include "oklog/segment/packing.h"
 
@@ -76,11 +77,20 @@ result<std::optional<bool>> read_stored_levels(std::string_view head, std::uint3
   return std::optional((rules & 1) != 0);
 }
 
-std::string pack_levels(const batch& records) {
+std::string pack_levels(const batch& records, bool uses_templates) {
   thread_local field_reader reader;
   std::vector<line_level> levels;
   levels.reserve(records.records());
-  records.for_each([&](const record_view& r) { levels.push_back(reader.level(r.text)); });
+  if (!uses_templates) {
+    records.for_each([&](const record_view& r) { levels.push_back(reader.level(r.text)); });
+    return levels_as_half_bytes(levels);
+  }
+  line_templates templates;
+  std::vector<line_level> group_levels;
+  for (const auto& [text, group] : templates.group(records)) {
+    if (group == group_levels.size()) group_levels.push_back(reader.level(text));
+    levels.push_back(group == grouped_line::no_group ? reader.level(text) : group_levels[group]);
+  }
   return levels_as_half_bytes(levels);
 }
 

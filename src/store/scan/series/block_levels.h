@@ -26,7 +26,9 @@ void store_levels(encoded_block& block, std::span<const line_level> levels, bool
 result<std::optional<bool>> read_stored_levels(std::string_view head, std::uint32_t records,
                                                std::vector<line_level>& out);
 
-std::string pack_levels(const batch& records);  // Each record's level takes half a byte.
+// Parses the records, or with `uses_templates` only one of each template. A level takes half a
+// byte.
+std::string pack_levels(const batch& records, bool uses_templates);
 void unpack_levels(std::string_view packed, std::vector<line_level>& out);
 
 }  // namespace oklog

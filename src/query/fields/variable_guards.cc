@@ -1,0 +1,277 @@
+#include "query/fields/variable_guards.h"
+
+#include <algorithm>
+#include <array>
+
+#include "oklog/base/text.h"
+#include "oklog/query/level.h"
+#include "oklog/query/level_members.h"
+#include "query/fields/byte_class.h"
+#include "query/fields/failed_request.h"
+#include "query/fields/variable_marks.h"
+
+namespace oklog {
+namespace {
+
+// Only `status_class` has this bit, for a number that begins with 5.
+constexpr unsigned failed_status_bit = 0x80;
+
+// Maps each property and each byte of a variable to the result that the parsers can observe.
+constexpr auto property_results = [] {
+  std::array<std::array<std::uint8_t, 128>, 5> results{};
+  for (std::uint8_t c = 0; c < 128; ++c) {
+    results[0][c] = c;
+    results[1][c] = c >= '0' && c <= '9' ? 1 : 0;
+    results[2][c] = c == '0' ? 1 : 0;
+    results[3][c] = c <= '5' ? 1 : 0;
+    results[4][c] = c == '5' ? failed_status_bit : (c >= '1' && c <= '4' ? 1 : 0);
+  }
+  return results;
+}();
+
+constexpr bool is_one_of_bytes(char c, std::string_view bytes) {
+  return std::find(bytes.begin(), bytes.end(), c) != bytes.end();
+}
+
+constexpr bool is_variable_mark(char c) {
+  return c >= digit_mark && c <= uuid_mark;
+}
+
+// Returns true for syntax that gives digits a meaning wherever they are, or that hides their
+// context: several lines, colours, numeric escapes, CEF, LEEF and the structured data of syslog.
+bool has_unguarded_syntax(std::string_view marked) {
+  const auto has = [marked](auto part) { return marked.find(part) != marked.npos; };
+  if (has('\n') || has('\x1b') || has("\\u") || has("\\x") || (has('|') && has("EF:"))) return true;
+  return marked.find('=', marked.find(" [", marked.find(">0 "))) != marked.npos;
+}
+
+}  // namespace
+
+// The comments name the parsers that need each guard. No guard is needed for the size of a
+// variable, because all lines of a template have the same layout.
+class variable_guards::planner {
+ public:
+  planner(std::string_view marked, variable_guards& out)
+      : text_(marked), out_(out), brace_(marked.find('{')), is_exact_(marked.size(), 0) {}
+
+  void run() {
+    mark_pair_names();
+    if (brace_ != text_.npos) mark_member_names();
+    has_escapes_ = text_.find('\\') != text_.npos;
+    if (has_escapes_ || text_.find('\t') != text_.npos) {
+      tabs_end_ = std::max(text_.rfind('\t') + 1, text_.rfind("\\t") + 1);
+    }
+    for (const char* next = text_.begin();;) {
+      const char* const first =
+          std::find_if(next, text_.end(), [](char c) { return is_variable_mark(c); });
+      if (first == text_.end()) return;
+      next = std::find_if(first, text_.end(), [first](char c) { return c != *first; });
+      begin_ = static_cast<std::size_t>(first - text_.begin());
+      end_ = static_cast<std::size_t>(next - text_.begin());
+      *first == digit_mark ? guard_number() : guard_id();
+    }
+  }
+
+ private:
+  // Both ends of the text read as a line feed.
+  char at(std::size_t offset) const { return offset < text_.size() ? text_[offset] : '\n'; }
+  char before(std::size_t distance = 1) const { return at(begin_ - distance); }
+  char after(std::size_t distance = 1) const { return at(end_ + distance - 1); }
+  static bool is_upper(char c) { return c >= 'A' && c <= 'Z'; }
+  static bool is_lower(char c) { return c >= 'a' && c <= 'z'; }
+  static bool is_quote(char c) { return c == '"' || c == '\''; }
+
+  // Returns the start of the run of bytes that ends at `end` and whose bytes pass the test.
+  template <class Test>
+  std::size_t run_begin(std::size_t end, Test test) const {
+    while (end > 0 && test(text_[end - 1])) --end;
+    return end;
+  }
+  std::size_t backslashes_before(std::size_t end) const {
+    return end - run_begin(end, [](char c) { return c == '\\'; });
+  }
+
+  void mark_exact(std::size_t begin, std::size_t end) {
+    std::fill(is_exact_.data() + begin, is_exact_.data() + end, 1);
+  }
+
+  void mark_pair_names() {
+    static constexpr byte_class stops(" \"'=,;()[]{}<>?&|");
+    const auto in_name = [](char c) { return !stops.has(c); };
+    for (std::size_t end = text_.find('='); end != text_.npos; end = text_.find('=', end + 1)) {
+      mark_exact(run_begin(end, in_name), end);
+    }
+  }
+
+  // The object may be embedded in a string, in which case its quotes and spaces are escaped.
+  void mark_member_names() {
+    const auto in_gap = [](char c) { return is_one_of_bytes(c, " \t\r\\ntr"); };
+    const auto in_level_key = [](char c) { return is_letter(c) || is_one_of_bytes(c, "_@."); };
+    std::size_t value_end = 0;
+    for (auto colon = text_.find(':', brace_); colon != text_.npos;
+         colon = text_.find(':', colon + 1)) {
+      const std::size_t closing = run_begin(colon, in_gap) - 1;
+      if (!is_quote(at(closing))) continue;
+      const std::size_t escapes = backslashes_before(closing);
+      std::size_t opening = closing - 1;
+      while (opening > brace_ &&
+             (text_[opening] != text_[closing] || backslashes_before(opening) != escapes)) {
+        --opening;
+      }
+      mark_exact(opening, closing);
+      // level_members_of() reads numeric levels and facilities.
+      const std::size_t key = run_begin(closing - escapes, in_level_key);
+      const std::string_view name = text_.substr(key, closing - escapes - key);
+      if (colon < value_end || level_use_of(name, '\n') != level_use::key) continue;
+      value_end = std::min(text_.find_first_of(",}", colon), text_.size());
+      mark_exact(colon, value_end);
+    }
+  }
+
+  // In an embedded line, the neighbours of the variable are then unknown.
+  bool is_near_escape() const {
+    constexpr std::size_t context_bytes = 5;
+    if (!has_escapes_) return false;
+    for (std::size_t distance = 1; distance <= context_bytes; ++distance) {
+      const char escaped = before(distance - 1);
+      if (before(distance) == '\\' && escaped != '\\' && !is_quote(escaped)) return true;
+    }
+    return after() == '\\' && !is_quote(at(text_.find_first_not_of('\\', end_)));
+  }
+
+  // Matches "error: 7" and "ERROR+2". program_head may see only a prefix of the variable there.
+  bool follows_level() const {
+    std::size_t end = run_begin(begin_, [](char c) { return c == ' ' || c == ':'; });
+    if (before() == '+' || before() == '-') {
+      end = begin_ - 1;
+    } else if (text_.substr(end, begin_ - end).find(':') == text_.npos) {
+      return false;
+    } else if (is_variable_mark(at(end - 1))) {
+      return true;
+    }
+    const std::size_t word = run_begin(end, is_letter);
+    return level_of_word(text_.substr(word, end - word)) != line_level::none;
+  }
+
+  bool may_be_status() const {
+    if (before() == '/' && is_upper(before(2))) return true;  // Squid writes TCP_MISS/503.
+    if (end_ - begin_ != 3 || before() == '.' || after() == '.') return false;
+    const bool is_milliseconds =
+        before() == ',' && is_variable_mark(before(2)) && before(4) == ':' && begin_ < brace_;
+    return !is_milliseconds && !is_letter(before()) && !is_letter(after());
+  }
+
+  // A leading zero makes a JSON number invalid.
+  bool may_be_json_number() const {
+    return brace_ < begin_ && is_one_of_bytes(before(), " \t\r:,[-") &&
+           is_one_of_bytes(after(), " \t\r,}].eE");
+  }
+
+  // first_forwarded_address() accepts only valid addresses.
+  bool may_be_in_address() const {
+    constexpr std::size_t reach = 12;
+    const auto in_address = [](char c) { return c == '.' || c == digit_mark; };
+    int points = 0;
+    for (std::size_t i = 1; i <= reach && in_address(before(i)); ++i) points += before(i) == '.';
+    for (std::size_t i = 1; i <= reach && in_address(after(i)); ++i) points += after(i) == '.';
+    return points >= 3 && end_ - begin_ <= 3;
+  }
+
+  // quantity_of() accepts words such as 1d2d3d44.5s.
+  bool may_be_in_duration() const {
+    constexpr std::size_t reach = 64;
+    const auto in_duration = [](char c) {
+      return is_alphanumeric(c) || is_one_of_bytes(c, ".+-") || (c & 0x80) != 0;
+    };
+    std::size_t size = 0;
+    while (size < reach && in_duration(after(size + 1))) ++size;
+    return size == reach || after(size) == 's';
+  }
+
+  void guard_number() {
+    constexpr std::size_t overflow_digits_min = 10;
+    const std::size_t size = end_ - begin_;
+    const bool is_escaped = is_near_escape();
+    if (size >= 3 && (is_escaped || may_be_status())) guard(begin_, property::status_class);
+    // Single digits are severities (%LINK-3-UPDOWN), versions (<13>1) and marks (-1 in HAProxy).
+    const bool is_priority = before() == '<' && after() == '>';
+    const bool is_facility = is_lower(before()) && after() == '.' && is_letter(after(2));
+    const bool is_cometbft = before() == '[' && is_upper(before(2));
+    if (size == 1 || is_escaped || is_exact_[begin_] != 0 || is_priority || is_facility ||
+        is_cometbft || (size >= overflow_digits_min && follows_level())) {
+      return guard_value();
+    }
+    if (before() == ':' && is_variable_mark(before(2))) guard(begin_, property::is_minute);
+    const bool in_address = may_be_in_address();
+    if (in_address || may_be_json_number()) guard(begin_, property::is_zero);
+    if (in_address && size == 3) guard_limit(UINT8_MAX);
+    if (size >= overflow_digits_min && before() != '.') guard_limit(UINT32_MAX);
+  }
+
+  void guard_id() {
+    const bool follows_tag = is_one_of_bytes(before(), "[/") && is_upper(before(2));
+    if (is_exact_[begin_] != 0 || may_be_in_duration() || follows_tag || is_near_escape() ||
+        follows_level()) {
+      return guard_value();
+    }
+    // A digit may begin the time of an access log, a time zone, the next number of a list or a
+    // fraction, or the numeric time that zap writes before a tab.
+    const bool is_signed = is_one_of_bytes(before(), "+-") && !is_lower(before(2));
+    const std::size_t comma = before() == ' ' ? 2 : 1;
+    const bool is_listed =
+        is_one_of_bytes(before(comma), ",:") && is_one_of_bytes(before(comma + 1), "012- ");
+    if (before() == '[' || is_signed || is_listed || begin_ < tabs_end_) {
+      guard(begin_, property::is_digit);
+    }
+    if (after() == ':') guard(end_ - 1, property::is_digit);  // has_clock() and "main.c:17:"
+  }
+
+  void guard(std::size_t offset, property kind) {
+    out_.bytes_.push_back({static_cast<std::uint32_t>(offset), kind});
+  }
+  void guard_value() {
+    for (std::size_t offset = begin_; offset < end_; ++offset) guard(offset, property::value);
+  }
+  void guard_limit(std::uint32_t limit) {
+    out_.limits_.push_back(
+        {static_cast<std::uint32_t>(begin_), static_cast<std::uint32_t>(end_ - begin_), limit});
+  }
+
+  std::string_view text_;
+  variable_guards& out_;
+  std::size_t brace_;           // No JSON begins before this offset.
+  std::vector<char> is_exact_;  // Marks the names of fields, and the values of JSON levels.
+  bool has_escapes_ = false;
+  std::size_t tabs_end_ = 0;    // The offset after the last tab.
+  std::size_t begin_ = 0;       // This and `end_` delimit the current variable.
+  std::size_t end_ = 0;
+};
+
+bool variable_guards::plan(std::string_view marked) {
+  constexpr std::size_t bytes_max = std::size_t{64} * 1024;  // The search for names is not linear.
+  if (marked.size() > bytes_max || has_unguarded_syntax(marked)) return false;
+  bytes_.reserve(32);
+  planner(marked, *this).run();
+  return true;
+}
+
+void variable_guards::append_properties(std::string_view line, std::string& out) const {
+  const std::size_t size = out.size();
+  out.resize(size + bytes_.size() + limits_.size());
+  char* next = out.data() + size;
+  unsigned combined = 0;
+  for (const auto& [offset, kind] : bytes_) {
+    const std::uint8_t result =
+        property_results[static_cast<std::size_t>(kind)][static_cast<std::size_t>(line[offset])];
+    combined |= result;
+    *next++ = static_cast<char>(result);
+  }
+  for (const auto& [offset, digits, limit] : limits_) {
+    const auto number = parse_number<std::uint32_t>(line.substr(offset, digits));
+    *next++ = number && *number <= limit ? 1 : 0;
+  }
+  // The level of a failed request also depends on this test, which looks inside IDs as well.
+  if ((combined & failed_status_bit) != 0) out += mentions_failed_status(line) ? 'y' : 'n';
+}
+
+}  // namespace oklog
