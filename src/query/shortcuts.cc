@@ -10,15 +10,15 @@ namespace oklog {
 namespace {
 
 constexpr auto shortcut_names = std::to_array<std::string_view>(
-    {"prune-labels",     "count-file",        "count-index",     "prune-statistics",
-     "count-statistics", "prune-ngrams",      "prune-patterns",  "prune-list",
-     "result-cache",     "table-without-ids", "metric-samples",  "cached-patterns",
-     "copy-block",       "check-labels",      "probe-columns",   "count-streams",
-     "count-values",     "aggregate-columns", "column-patterns", "table-from-columns",
-     "selected-rows",    "check-statistics",  "count-text",      "row-scan",
-     "coarse-ids",       "required-words",    "whole-ids",       "template-fields",
-     "table-from-rows",  "overlap-check",     "cut-at-limit",    "growing-ranges",
-     "store-totals",     "deferred-requests", "cached-catalogs"});
+    {"prune-labels",     "count-file",        "count-index",       "prune-statistics",
+     "count-statistics", "prune-ngrams",      "prune-patterns",    "prune-list",
+     "result-cache",     "table-without-ids", "metric-samples",    "cached-patterns",
+     "copy-block",       "check-labels",      "probe-columns",     "count-streams",
+     "count-values",     "aggregate-columns", "column-patterns",   "table-from-columns",
+     "selected-rows",    "check-statistics",  "count-text",        "row-scan",
+     "coarse-ids",       "required-words",    "whole-ids",         "template-fields",
+     "table-from-rows",  "template-patterns", "overlap-check",     "cut-at-limit",
+     "growing-ranges",   "store-totals",      "deferred-requests", "cached-catalogs"});
 static_assert(shortcut_names.size() == shortcut_count);
 
 constexpr auto decline_phrases = std::to_array<std::string_view>(

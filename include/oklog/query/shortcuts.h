@@ -46,6 +46,7 @@ enum class shortcut : std::uint8_t {
   whole_ids,
   template_fields,
   table_from_rows,
+  template_patterns,
   overlap_check,
   cut_at_limit,
   growing_ranges,

@@ -15,7 +15,6 @@
 namespace oklog {
 namespace {
 
-constexpr std::size_t shaped_bytes_max = std::size_t{16} * 1024;  // The most input bytes to read.
 constexpr std::size_t fixed_word_bytes_max = 100;
 constexpr std::size_t hex_word_bytes_min = 8;
 constexpr std::size_t masked_shapes_bytes_max = std::size_t{1024} * 1024;  // For each thread.

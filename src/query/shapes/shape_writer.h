@@ -8,6 +8,8 @@
 
 namespace oklog {
 
+// The most input bytes to read.
+inline constexpr std::size_t shaped_bytes_max = std::size_t{16} * 1024;
 inline constexpr std::size_t shaped_message_bytes_max = 400;
 inline constexpr std::size_t shaped_failure_bytes_max = 198;
 static_assert(shaped_message_bytes_max + 2 * (1 + shaped_failure_bytes_max) + 1 <= shape_bytes_max);

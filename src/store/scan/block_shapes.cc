@@ -34,15 +34,34 @@ std::uint32_t block_shapes::encoder::kind_of(std::string_view line, bool for_oth
   return number + 1;
 }
 
+line_shape block_shapes::encoder::shape_of(std::uint32_t number) const {
+  const std::string_view key = keys_[number - 1];
+  const auto level = static_cast<std::uint8_t>(key.back()) % former_id_flag;
+  return {key.substr(0, key.size() - 1),
+          level == unknown_level_name ? line_level::none : static_cast<line_level>(level)};
+}
+
 std::string block_shapes::encoder::finish(std::span<const std::uint32_t> kinds) const {
+  std::vector<std::uint32_t> in_order;
+  std::vector<std::uint32_t> renumbered(keys_.size() + 1);
+  for (const std::uint32_t number : kinds) {
+    if (number == 0 || renumbered[number] != 0) continue;
+    in_order.push_back(number - 1);
+    renumbered[number] = static_cast<std::uint32_t>(in_order.size());
+  }
   std::string out;
-  put_varint(out, keys_.size());
-  for (std::uint32_t i = 0; i < keys_.size(); ++i) {
+  constexpr std::size_t size_bytes_max = 2;
+  std::size_t size = keys_.text_bytes() + size_bytes_max * (1 + kinds.size());
+  for (const std::string_view line : last_lines_)
+    size += std::min(line.size(), example_bytes_max) + 2 * size_bytes_max;
+  out.reserve(size);
+  put_varint(out, in_order.size());
+  for (const std::uint32_t i : in_order) {
     put_text(out, keys_[i]);
     put_text(out, cut_value(last_lines_[i], example_bytes_max));
   }
-  for (const std::uint32_t number : kinds) put_varint(out, number);
-  out.shrink_to_fit();
+  for (const std::uint32_t number : kinds) put_varint(out, renumbered[number]);
+  if (out.capacity() > out.size() + out.size() / 8) out.shrink_to_fit();
   return out;
 }
 

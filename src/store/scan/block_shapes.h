@@ -33,7 +33,14 @@ class block_shapes {
     // Returns the line's kind, numbered from 1. The last line of each kind is its example and must
     // outlive the encoder. `for_others` means that `line` also represents lines with other text.
     std::uint32_t kind_of(std::string_view line, bool for_others);
-    // `kinds` has the kind of each line of the block, or 0 to exclude the line.
+    // The result is valid until the next call of kind_of().
+    line_shape shape_of(std::uint32_t number) const;
+    // Replaces the example of a kind, for callers that do not visit the lines in order.
+    void set_example(std::uint32_t number, std::string_view line) {
+      last_lines_[number - 1] = line;
+    }
+    // `kinds` has the kind of each line of the block, or 0 to exclude the line. The result lists
+    // the kinds in the order of their first lines.
     std::string finish(std::span<const std::uint32_t> kinds) const;
 
    private:

@@ -1,13 +1,66 @@
 #include "store/scan/kept_shapes.h"
 
+#include <numeric>
 #include <utility>
 
+#include "oklog/columns/encoder.h"
+#include "store/scan/block_shapes.h"
+#include "store/scan/columns/template_shapes.h"
+
 namespace oklog {
+namespace {
+
+// Returns nullopt if each line must be parsed.
+result<std::optional<std::string>> shapes_by_template(const encoded_block& block,
+                                                      const batch& records) {
+  if (!block.header.columnar) return std::optional<std::string>();
+  columns::reader reader;
+  TRY(reader.open(std::string_view(block.bytes).substr(block.header.header_frame_bytes)));
+  if (reader.lines() != records.records())
+    return fail(errc::corruption, "a block's number of lines differs from its number of records");
+  if (reader.rules() != columns::template_rules) return std::optional<std::string>();
+  std::vector<std::uint32_t> lines(reader.lines());
+  std::iota(lines.begin(), lines.end(), 0U);
+  return encode_template_shapes(reader, lines);
+}
+
+block_patterns count_block_patterns(std::string_view encoded, const batch& records) {
+  std::vector<line_shape> shapes;
+  const std::vector<std::uint32_t> of_line = block_shapes(encoded).list(shapes);
+  block_patterns patterns;
+  // The first shape stands for excluded lines, and there are none.
+  for (const line_shape& shape : std::span(shapes).subspan(1)) {
+    patterns.rows.push_back({id_of_shape(shape.text), std::string(shape.text)});
+    patterns.rows.back().counts.resize(1);
+  }
+  auto number = of_line.begin();
+  records.for_each([&](const record_view& r) {
+    shape_row& row = patterns.rows[*number - 1];
+    row.count(0, 1);
+    row.note(r.id, r.id, shapes[*number++].level, {});
+  });
+  return patterns;
+}
+
+}  // namespace
+
+result<block_patterns> patterns_of_block(const encoded_block& block, const batch& records,
+                                         shortcut_set disabled) {
+  std::optional<std::string> encoded;
+  if (!disabled.has(shortcut::template_patterns)) {
+    TRY_LET(encoded, shapes_by_template(block, records));
+  }
+  if (!encoded) encoded = block_shapes::encode(records);
+  return count_block_patterns(*encoded, records);
+}
+
+void shape_collector::add(const block_patterns& patterns) {
+  if (!wants_more()) return;
+  for (const shape_row& row : patterns.rows) shapes_.add_row(row);
+}
 
 void shape_collector::add(const batch& records) {
-  if (shapes_.ungrouped() > 0) return;
-  records.for_each(
-      [this](const record_view& r) { shapes_.add(reader_.shape(r.text), r.id, 0, {}); });
+  if (wants_more()) add(count_block_patterns(block_shapes::encode(records), records));
 }
 
 void shape_collector::finish(store_segment_writer& writer) {

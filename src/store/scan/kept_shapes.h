@@ -1,7 +1,10 @@
 // Writes and reads the line patterns in a segment's footer (docs/dev/format.md, "Shapes").
 #pragma once
 
+#include <vector>
+
 #include "oklog/query/shape_table.h"
+#include "oklog/query/shortcuts.h"
 #include "oklog/segment/store_segment.h"
 
 namespace oklog {
@@ -13,14 +16,27 @@ static_assert(shape_rules == 2, "give the tables a new version too");
 
 inline constexpr std::size_t kept_shapes_max = 4096;
 
+// The unmerged patterns of one block, in the order in which they first occur.
+struct block_patterns {
+  std::vector<shape_row> rows;
+};
+
+// Computes the patterns of `block`, which holds `records`. Several threads may call this at once.
+// It uses the block's templates unless `disabled` has `template_patterns`. Fails with `corruption`.
+result<block_patterns> patterns_of_block(const encoded_block& block, const batch& records,
+                                         shortcut_set disabled = {});
+
 class shape_collector {
  public:
+  // Returns false once the file has too many patterns, because add() then ignores further blocks.
+  bool wants_more() const { return shapes_.ungrouped() == 0; }
+  // REQUIRES: the blocks are added in the order in which they are written.
+  void add(const block_patterns& patterns);
   void add(const batch& records);
   // Passes the patterns to the writer, unless there were too many, and resets the collector.
   void finish(store_segment_writer& writer);
 
  private:
-  field_reader reader_;
   shape_table shapes_{1, kept_shapes_max};
 };
 

@@ -15,6 +15,9 @@ shortcut_set suitable_shortcuts(const scan_plan& plan) {
   const bool only_counts = !plan.empty.reads_lines() && !q.where.asks_records();
   const bool limited = !plan.counting && q.limit != no_limit;
   const bool cacheable = !plan.empty.reads_lines() || plan.empty.table()->cache_key({});
+  const bool needs_patterns = plan.accepts(batch_kind::patterns) ||
+                              plan.accepts(batch_kind::shaped_lines) ||
+                              (plan.counting && q.where.asks_patterns());
   const std::pair<shortcut, bool> conditions[] = {
       {shortcut::prune_labels, q.where.asks_labels()},
       {shortcut::count_file, counts_groups && !only_counts && q.needs_labels()},
@@ -29,6 +32,7 @@ shortcut_set suitable_shortcuts(const scan_plan& plan) {
       {shortcut::required_words, q.match->everything() && q.where.asks_text()},
       {shortcut::whole_ids, !q.match->everything() || q.where.asks_text()},
       {shortcut::table_from_rows, plan.accepts(batch_kind::shaped_lines)},
+      {shortcut::template_patterns, needs_patterns},
       {shortcut::overlap_check, plan.counting},
       {shortcut::cut_at_limit, limited},
       // Context lines can lie in other hours, so they need all blocks at once.

@@ -6,10 +6,12 @@
 
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
+#include "oklog/columns/encoder.h"
 #include "oklog/query/integer_cache.h"
 #include "oklog/query/value_dictionary.h"
 #include "store/scan/block_shapes.h"
 #include "store/scan/columns/shape_plan.h"
+#include "store/scan/columns/template_shapes.h"
 #include "store/scan/series/block_levels.h"
 
 namespace oklog {
@@ -197,6 +199,7 @@ shape_grouper::known_part shape_grouper::look_up(shaped_part part, std::string_v
 
 result<std::optional<std::string>> encode_column_shapes(columns::reader& block,
                                                         std::span<const std::uint32_t> lines) {
+  if (block.rules() == columns::template_rules) return encode_template_shapes(block, lines);
   shape_grouper grouper;
   TRY_LET(const bool few_forms, grouper.read(block));
   if (!few_forms) return std::optional<std::string>();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/columns/encoder.h"
 #include "oklog/segment/block_streams.h"
 #include "oklog/segment/block_values.h"
 #include "oklog/segment/erased_blocks.h"
@@ -133,6 +134,12 @@ result<bool> block_view::has_field_columns() {
     return false;
   TRY_LET(const columns::reader* const reader, columns().block().open_fields());
   return reader != nullptr;
+}
+
+result<columns::reader*> block_view::open_for_patterns() {
+  TRY_LET(columns::reader* const reader, columns().block().open());
+  if (reader->rules() != columns::template_rules) return columns().block().open_fields();
+  return plan.uses(shortcut::template_patterns) ? reader : nullptr;
 }
 
 column_search& block_view::columns() {

@@ -70,7 +70,9 @@ class block_view {
 
   // Returns false for text and template blocks, in which only parsing the text finds the fields.
   result<bool> has_field_columns();
-  // The next three functions require a columnar block.
+  // The next four functions require a columnar block. The first one returns null if the block's
+  // patterns cannot be computed from its columns.
+  result<columns::reader*> open_for_patterns();
   column_search& columns();
   result<const line_selection*> selection();
   // Makes the same selection without decoding IDs. REQUIRES: the whole block is wanted, and the

@@ -2,6 +2,7 @@
 #include <numeric>
 
 #include "oklog/base/text.h"
+#include "oklog/columns/encoder.h"
 #include "store/scan/block_shapes.h"
 #include "store/scan/columns/column_shapes.h"
 #include "store/scan/paths/access_path.h"
@@ -13,8 +14,10 @@ namespace {
 result<std::optional<std::string>> shapes_from_columns(block_view& view,
                                                        std::span<const std::uint32_t> lines) {
   const scan_timer timed = view.time(&query_stats::search_time);
-  TRY_LET(columns::reader* const reader, view.columns().block().open_fields());
+  TRY_LET(columns::reader* const reader, view.open_for_patterns());
   if (reader == nullptr) return std::optional<std::string>();
+  if (reader->rules() == columns::template_rules)
+    view.stats.profile.note(shortcut::template_patterns, 1);
   return encode_column_shapes(*reader, lines);
 }
 

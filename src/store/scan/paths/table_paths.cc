@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "oklog/base/text.h"
+#include "oklog/columns/encoder.h"
 #include "oklog/segment/block_streams.h"
 #include "store/scan/block_shapes.h"
 #include "store/scan/columns/column_field.h"
@@ -34,6 +35,14 @@ result<bool> read_stated_services(columns::reader& block, column_field& field,
     }
   }
   return true;
+}
+
+// Returns false if no line of a template block has a field that names its service.
+result<bool> may_name_services(columns::reader& block) {
+  static const word_finder word({stated_service().last_part()}, false);
+  std::vector<columns::word_mark> marks;
+  TRY(block.find_word(word, marks));
+  return std::ranges::any_of(marks, [](auto mark) { return mark != columns::word_mark::no; });
 }
 
 bool cuts_no_second(const block_ref& ref, const key_range& wanted) {
@@ -135,12 +144,18 @@ result<maybe_declined> shaped_block::read_shapes() {
   if (!view_.ref().columnar) return maybe_declined(decline_reason::needs_text);
   if (runs_.choice.has_csv_columns) return maybe_declined(decline_reason::csv_columns);
   if (runs_.choice.has_format_levels) return maybe_declined(decline_reason::needs_text);
-  TRY_LET(columns::reader* const reader, view_.columns().block().open_fields());
+  TRY_LET(columns::reader* const reader, view_.open_for_patterns());
   if (reader == nullptr) return maybe_declined(decline_reason::needs_text);
   column_field field;
   std::vector<std::string_view> services;
-  TRY_LET(const bool has_services, read_stated_services(*reader, field, services));
-  if (!has_services) return maybe_declined(decline_reason::too_many_values);
+  if (reader->rules() == columns::template_rules) {
+    TRY_LET(const bool names_services, may_name_services(*reader));
+    if (names_services) return maybe_declined(decline_reason::needs_text);
+    view_.stats.profile.note(shortcut::template_patterns, 1);
+  } else {
+    TRY_LET(const bool has_services, read_stated_services(*reader, field, services));
+    if (!has_services) return maybe_declined(decline_reason::too_many_values);
+  }
   TRY_LET(encoded_, shapes_of_selected(view_.ref(), *reader, numbers_));
   if (!encoded_) return maybe_declined(decline_reason::needs_text);
   const std::vector<std::uint32_t> shapes = block_shapes(*encoded_).list(block_.shapes);
