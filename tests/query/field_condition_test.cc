@@ -136,7 +136,7 @@ TEST_CASE("An invalid condition is rejected with a reason") {
 
 TEST_CASE("K22: a condition does not skip blocks based on text that a logger may have escaped") {
   CHECK(condition_of("path=/api/orders").needed() ==
-        std::vector<needed_literal>{{{"orders"}, {"orders"}}});
+        std::vector<needed_literal>{{{"orders"}, {"orders"}, true}});
   CHECK(condition_of("path=/api/orders").words() == word_list{"api", "orders"});
   CHECK(condition_of("name=Zoë").needed().empty());
   CHECK(condition_of("trace_id=4BF92f35").needed().at(0).in_ascii == word_list{"4bf92f35"});

@@ -106,6 +106,7 @@ std::vector<parameters> trial_filters() {
       {{"where", "_pattern!=" + pattern}},
       {{"q", pod_layouts::rare_message}},
       {{"q", pod_layouts::rare_trace}},
+      {{"where", "trace_id=" + pod_layouts::rare_trace}},
       {{"q", "DECLINED"}, {"i", "1"}},
       {{"q", "GET"}, {"invert", "1"}},
       {{"q", "50[0-9]"}, {"regex", "1"}},

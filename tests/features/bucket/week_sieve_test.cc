@@ -172,6 +172,27 @@ TEST_CASE(
   CHECK(tally.by_week < tally.by_own_filters + tally.by_own_filters / 10);
 }
 
+TEST_CASE("K66: a weekly index finds the block of a span ID in lines that also have trace IDs") {
+  week_world w;
+  std::string span;
+  for (std::uint64_t hour = 0; hour < 8; ++hour) {
+    std::vector<planned_block> blocks(8, {.lines = {}, .columnar = true});
+    for (std::size_t line = 0; line < 40 * blocks.size(); ++line) {
+      span = random_hex(w.world.random(), 16);
+      blocks[line % blocks.size()].lines.push_back(
+          R"({"trace":")" + random_hex(w.world.random(), 32) + R"(","span":")" + span + "\"}");
+    }
+    stream_labels labels;
+    labels.add(1, one_label("host", "web1"));
+    w.add(hour, std::move(blocks), labels);
+  }
+  w.build();
+  CHECK(w.blocks_left({{"q", span}}) == 64);
+  CHECK(w.blocks_left({{"where", "span=" + span}}) < 6);
+  const made_object& last = w.objects.rbegin()->second;
+  CHECK(w.sieve({{"where", "span=" + span}}).at(last.stored->name).blocks.has(7));
+}
+
 TEST_CASE("L14: a weekly index keeps the blocks whose log format may provide a field") {
   week_world w;
   for (std::uint64_t hour = 0; hour < 16; ++hour) {
