@@ -113,6 +113,11 @@ result<std::span<const std::int64_t>> reader::integers(std::uint32_t column) {
   return state_->decoder.integers(column);
 }
 
+std::size_t reader::hex_size(std::uint32_t column) const {
+  ASSERT(has_hex_digits(columns()[column].type), "the column has hexadecimal values");
+  return state_->block.contents().layouts[column].hex_size;
+}
+
 result<std::span<const std::string_view>> reader::texts(std::uint32_t column) {
   ASSERT(columns()[column].kind != value_kind::container, "the column has values");
   return state_->decoder.texts(column);

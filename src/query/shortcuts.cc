@@ -17,8 +17,9 @@ constexpr auto shortcut_names = std::to_array<std::string_view>(
      "count-values",     "aggregate-columns", "column-patterns",   "table-from-columns",
      "selected-rows",    "check-statistics",  "count-text",        "row-scan",
      "coarse-ids",       "required-words",    "whole-ids",         "template-fields",
-     "table-from-rows",  "template-patterns", "overlap-check",     "cut-at-limit",
-     "growing-ranges",   "store-totals",      "deferred-requests", "cached-catalogs"});
+     "template-regex",   "table-from-rows",   "template-patterns", "overlap-check",
+     "cut-at-limit",     "growing-ranges",    "store-totals",      "deferred-requests",
+     "cached-catalogs"});
 static_assert(shortcut_names.size() == shortcut_count);
 
 constexpr auto decline_phrases = std::to_array<std::string_view>(

@@ -63,6 +63,8 @@ class reader {
   // REQUIRES: has_integers(type).
   const integer_form& form(std::uint32_t column) const;
   result<std::span<const std::int64_t>> integers(std::uint32_t column);
+  // Returns the number of characters in each value. REQUIRES: has_hex_digits(type).
+  std::size_t hex_size(std::uint32_t column) const;
   // Returns the values of a column of any type as text. REQUIRES: the column is not a container.
   result<std::span<const std::string_view>> texts(std::uint32_t column);
   // Sets `out` to one entry for each value of the given columns, in text order. REQUIRES: `wanted`

@@ -45,6 +45,7 @@ enum class shortcut : std::uint8_t {
   required_words,
   whole_ids,
   template_fields,
+  template_regex,
   table_from_rows,
   template_patterns,
   overlap_check,

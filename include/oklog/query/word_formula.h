@@ -11,6 +11,8 @@
 
 namespace oklog {
 
+class lazy_automaton;
+
 // A formula points into the matcher or search that created it.
 struct word_formula {
   enum class kind : std::uint8_t { unknown, word, all, any };
@@ -18,6 +20,8 @@ struct word_formula {
   std::vector<word_formula> children = {};
   const word_finder* word = nullptr;
   bool negated = false;
+  // If this is set, it can decide the lines that are unknown before `negated` is applied.
+  const lazy_automaton* regex = nullptr;
 
   static word_formula of(const word_finder& word) { return {kind::word, {}, &word}; }
   // Returns a formula that is false if `needed` is false, and unknown otherwise.
@@ -28,6 +32,9 @@ struct word_formula {
   }
   bool has_words() const {
     return is == kind::word || std::ranges::any_of(children, &word_formula::has_words);
+  }
+  bool has_regex() const {
+    return regex != nullptr || std::ranges::any_of(children, &word_formula::has_regex);
   }
 };
 

@@ -191,6 +191,7 @@ result<line_plan> plan_regexes(const std::vector<std::string>& patterns, const r
   TRY_LET(plan.ask, regexes::make(patterns, rules));
   const std::vector<std::string> plain = plain_alternatives(patterns);
   if (!plain.empty()) return plan_literals(plain, {rules.ignore_case, true, rules.memory});
+  plan.automaton = std::make_unique<const lazy_automaton>(patterns, rules.ignore_case);
   const std::vector<std::string> required = merged(atoms(patterns, rules, 2).required());
   plan.finders_suffice = !required.empty() && required.size() <= finders_max;
   for (const std::string& atom : required) {
@@ -226,8 +227,8 @@ bool line_plan::matches(std::string_view record) const {
 }
 
 word_formula line_plan::formula() const {
-  if (!finders_suffice) return {};
-  word_formula any{word_formula::kind::any};
+  if (!finders_suffice) return {.regex = automaton.get()};
+  word_formula any{.is = word_formula::kind::any, .regex = automaton.get()};
   for (const line_finder& f : finders) {
     const word_formula word = word_formula::of(f.bytes);
     any.children.push_back(f.exact ? word : word_formula::only_if(word));

@@ -3,11 +3,13 @@
 #pragma once
 
 #include <algorithm>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "oklog/base/find_bytes.h"
 #include "oklog/query/matcher.h"
+#include "oklog/query/regex_automaton.h"
 #include "oklog/query/word_formula.h"
 #include "query/match/regexes.h"
 
@@ -32,6 +34,7 @@ struct line_plan {
   // Where the regexes propose, these do, too: lines whose text for matching begins or ends
   // elsewhere.
   std::vector<line_finder> odd_ends;
+  std::unique_ptr<const lazy_automaton> automaton;  // This is null for literals.
 
   bool matches(std::string_view record) const;
   word_formula formula() const;

@@ -2,11 +2,21 @@
 
 #include <utility>
 
+#include "oklog/query/search_filter.h"
+#include "oklog/query/word_formula.h"
 #include "store/scan/label_classifier.h"
 #include "store/scan/paths/access_path.h"
 
 namespace oklog {
 namespace {
+
+bool query_has_regex(const query& q) {
+  const search_filter* const search = q.where.search();
+  for (std::size_t test = 0; search != nullptr && test < search->size(); ++test) {
+    if (search->formula(test).has_regex()) return true;
+  }
+  return q.match->formula().has_regex();
+}
 
 // Returns the shortcuts that suit the query, apart from the access paths.
 shortcut_set suitable_shortcuts(const scan_plan& plan) {
@@ -31,6 +41,7 @@ shortcut_set suitable_shortcuts(const scan_plan& plan) {
       {shortcut::coarse_ids, plan.accepts(batch_kind::groups)},
       {shortcut::required_words, q.match->everything() && q.where.asks_text()},
       {shortcut::whole_ids, !q.match->everything() || q.where.asks_text()},
+      {shortcut::template_regex, query_has_regex(q)},
       {shortcut::table_from_rows, plan.accepts(batch_kind::shaped_lines)},
       {shortcut::template_patterns, needs_patterns},
       {shortcut::overlap_check, plan.counting},

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/base/find_bytes.h"
+#include "store/scan/scan_task.h"
 
 namespace oklog {
 
@@ -12,10 +13,10 @@ column_search& column_search::of_this_thread() {
 }
 
 result<line_selection> column_search::select(const block_ref& ref, const block_columns& ids,
-                                             const block_choice& choice, const query& q,
+                                             const block_choice& choice, const scan_task& task,
                                              const key_range& wanted, const erased_lines& erased) {
-  by_words_ = !q.match->everything() || q.where.search() != nullptr;
-  return selector_.select(block_, ref, ids.runs, choice, q, wanted, erased);
+  by_words_ = !task.q.match->everything() || task.q.where.search() != nullptr;
+  return selector_.select(block_, ref, ids.runs, choice, task, wanted, erased);
 }
 
 result<std::string_view> column_search::assemble(std::span<const std::uint32_t> lines,
@@ -23,7 +24,9 @@ result<std::string_view> column_search::assemble(std::span<const std::uint32_t> 
   assembled_.resize(lines.size() + unknown.size());
   std::ranges::merge(lines, unknown, assembled_.begin());
   const block_ref& ref = block_.ref();
-  file_texts* const cache = by_words_ ? ref.file->texts.get() : nullptr;
+  // Caching most of a block would double the cost of a search that is never repeated.
+  const bool is_cached = by_words_ && assembled_.size() <= ref.records / 2;
+  file_texts* const cache = is_cached ? ref.file->texts.get() : nullptr;
   std::string question = "lines";
   if (cache != nullptr) {
     question.append(reinterpret_cast<const char*>(assembled_.data()),

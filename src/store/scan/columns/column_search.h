@@ -20,8 +20,8 @@ class column_search {
 
   // See line_selector. REQUIRES: block() uses `ref`.
   result<line_selection> select(const block_ref& ref, const block_columns& ids,
-                                const block_choice& choice, const query& q, const key_range& wanted,
-                                const erased_lines& erased);
+                                const block_choice& choice, const scan_task& task,
+                                const key_range& wanted, const erased_lines& erased);
   columnar_block& block() { return block_; }
 
   // Rebuilds the text of `lines` and `unknown`, which come from the selection. For a word search,

@@ -6,10 +6,12 @@
 #include <unordered_map>
 #include <utility>
 
+#include "oklog/base/text.h"
 #include "oklog/query/search_filter.h"
 #include "store/scan/block_shapes.h"
 #include "store/scan/columns/column_shapes.h"
 #include "store/scan/columns/column_words.h"
+#include "store/scan/scan_task.h"
 
 namespace oklog {
 namespace {
@@ -68,9 +70,12 @@ bool needs_text(const field_name& name, const label_set* labels) {
 
 result<line_selection> line_selector::select(columnar_block& block, const block_ref& ref,
                                              const std::vector<id_run>& runs,
-                                             const block_choice& choice, const query& q,
+                                             const block_choice& choice, const scan_task& task,
                                              const key_range& ids, const erased_lines& erased) {
+  const query& q = task.q;
   const where_clause& where = q.where;
+  allows_regex_ = task.plan->uses(shortcut::template_regex);
+  used_regex_ = false;
   verdicts_.resize(ref.records);
   std::memset(verdicts_.data(), static_cast<int>(line_verdict::yes), verdicts_.size());
   levels_.clear();
@@ -87,7 +92,7 @@ result<line_selection> line_selector::select(columnar_block& block, const block_
     found.exact = found.exact && tested;
   }
   if (!q.match->everything() && has_any()) {
-    TRY_LET(found.matched, keep_matching(block, *q.match));
+    TRY_LET(found.matched, keep_matching(block, task));
   }
   if (where.search() != nullptr && has_any()) {
     TRY_LET(const bool tested, keep_searched(block, *where.search()));
@@ -96,6 +101,7 @@ result<line_selection> line_selector::select(columnar_block& block, const block_
   for (std::size_t i = 0; i < where.size() && !found.exact; ++i) {
     TRY(keep_patterns(block, where, i));
   }
+  found.used_regex = used_regex_;
   found.verdicts = verdicts_;
   found.lines = lines_with(line_verdict::yes, lines_);
   found.unknown = lines_with(line_verdict::unknown, unknown_);
@@ -245,14 +251,48 @@ result<> line_selector::keep_patterns(columnar_block& block, const where_clause&
   return {};
 }
 
+result<std::vector<line_verdict>> line_selector::judge_formula(columnar_block& block,
+                                                               const word_formula& formula) {
+  const std::size_t regex_lines =
+      allows_regex_ ? verdicts_.size() - count_verdicts(verdicts_, line_verdict::no) : 0;
+  TRY_LET(word_verdicts judged, judge_words(block, formula, regex_lines));
+  used_regex_ = used_regex_ || judged.used_regex;
+  return std::move(judged.verdicts);
+}
+
 // Returns false if some of the remaining lines may not match.
-result<bool> line_selector::keep_matching(columnar_block& block, const matcher& match) {
+result<bool> line_selector::keep_matching(columnar_block& block, const scan_task& task) {
   if (block.ref().id_parts) return false;  // The ID parts have already left very few lines.
-  TRY_LET(std::vector<line_verdict> found, judge_words(block, match.formula()));
+  TRY_LET(std::vector<line_verdict> found, judge_formula(block, task.q.match->formula()));
   const auto unless_no = [](auto own, auto other) { return other == 0 ? other : own; };
   change_verdicts(verdicts_, found.data(), unless_no);
   change_verdicts(found, verdicts_.data(), unless_no);
+  const std::size_t undecided = used_regex_ ? count_verdicts(found, line_verdict::unknown) : 0;
+  // If few lines are known to match, it is faster to check them again than to rebuild lines twice.
+  if (undecided > 0 && undecided < count_verdicts(found, line_verdict::yes)) {
+    TRY(match_undecided(block, task, found));
+  }
   return !has_verdict(found, line_verdict::unknown);
+}
+
+// Decides the lines that are unknown in `found` on their text. It stops if the search is cancelled.
+result<> line_selector::match_undecided(columnar_block& block, const scan_task& task,
+                                        std::vector<line_verdict>& found) {
+  lines_.clear();
+  for (std::uint32_t line = 0; line < found.size(); ++line) {
+    if (found[line] == line_verdict::unknown) lines_.push_back(line);
+  }
+  TRY_LET(columns::reader* const reader, block.open());
+  std::string text;
+  TRY(reader->some_lines(lines_, text));
+  std::string_view rest = text;
+  for (const std::uint32_t line : lines_) {
+    if (task.stop) break;
+    const bool matches = task.q.match->matches(take_until(rest, '\n'));
+    found[line] = matches ? line_verdict::yes : line_verdict::no;
+    if (!matches) verdicts_[line] = line_verdict::no;
+  }
+  return {};
 }
 
 // Fills by_words_, and returns the tests whose words alone decide every line.
@@ -262,8 +302,9 @@ result<test_bits> line_selector::judge_texts(columnar_block& block, const search
   for (std::size_t test = 0; test < search.size(); ++test) {
     const auto asks = [&](const open_lines& l) { return l.searched && !l.tests.decides(test); };
     const word_formula formula = search.formula(test);
-    if (!formula.has_words() || std::ranges::none_of(open_, asks)) continue;
-    TRY_LET(by_words_[test], judge_words(block, formula));
+    const bool can_decide = formula.has_words() || (allows_regex_ && formula.has_regex());
+    if (!can_decide || std::ranges::none_of(open_, asks)) continue;
+    TRY_LET(by_words_[test], judge_formula(block, formula));
     if (!has_verdict(by_words_[test], line_verdict::unknown)) decided |= test_bits{1} << test;
   }
   return decided;

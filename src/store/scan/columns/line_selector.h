@@ -1,5 +1,5 @@
 // Finds the lines of a columnar block that may match a query without rebuilding their text. It
-// filters by topic, labels, time, field conditions, words and substrings of IDs.
+// filters by topic, labels, time, field conditions, words, regular expressions and parts of IDs.
 #pragma once
 
 #include <array>
@@ -18,6 +18,7 @@
 
 namespace oklog {
 
+struct scan_task;
 struct search_node;
 
 struct line_selection {
@@ -26,6 +27,7 @@ struct line_selection {
   std::span<const std::uint32_t> unknown;  // The lines that depend on unknown labels (K28).
   bool exact = true;                       // If false, some conditions need the text.
   bool matched = true;                     // If false, the matcher must check the text.
+  bool used_regex = false;                 // A regular expression was evaluated on the templates.
 
   bool is_final() const { return exact && matched; }
   // For so few lines, assembling their text is faster than processing whole columns.
@@ -42,7 +44,8 @@ class line_selector {
   // call. Fails if the block cannot be read.
   result<line_selection> select(columnar_block& block, const block_ref& ref,
                                 const std::vector<id_run>& runs, const block_choice& choice,
-                                const query& q, const key_range& ids, const erased_lines& erased);
+                                const scan_task& task, const key_range& ids,
+                                const erased_lines& erased);
 
  private:
   // Consecutive lines whose labels leave the same conditions undecided.
@@ -66,7 +69,11 @@ class line_selector {
                                              bool absence_matters);
   result<bool> keep_meeting(columnar_block& block, const where_clause& where, std::size_t number);
   result<> keep_patterns(columnar_block& block, const where_clause& where, std::size_t number);
-  result<bool> keep_matching(columnar_block& block, const matcher& match);
+  result<std::vector<line_verdict>> judge_formula(columnar_block& block,
+                                                  const word_formula& formula);
+  result<bool> keep_matching(columnar_block& block, const scan_task& task);
+  result<> match_undecided(columnar_block& block, const scan_task& task,
+                           std::vector<line_verdict>& found);
   result<test_bits> judge_texts(columnar_block& block, const search_filter& search);
   result<> find_untestable(columnar_block& block, const search_filter& search);
   result<bool> keep_searched(columnar_block& block, const search_filter& search);
@@ -89,6 +96,8 @@ class line_selector {
   field_reader reader_;
   std::vector<line_level> levels_;  // This is empty unless a template block's levels were read.
   std::vector<field_fit> level_fits_;
+  bool allows_regex_ = false;
+  bool used_regex_ = false;
   test_bits untestable_ = 0;  // The search's conditions for which the block has no columns.
   std::vector<std::vector<line_verdict>> by_words_;  // Each search test's verdicts, if known.
 };

@@ -1,6 +1,7 @@
 // Three-valued logic for all lines of a block at once.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <cstring>
 #include <span>
@@ -12,6 +13,11 @@ enum class line_verdict : std::uint8_t { no, unknown, yes };
 
 inline bool has_verdict(std::span<const line_verdict> all, line_verdict verdict) {
   return !all.empty() && std::memchr(all.data(), static_cast<int>(verdict), all.size()) != nullptr;
+}
+
+inline std::size_t count_verdicts(std::span<const line_verdict> all, line_verdict verdict) {
+  if (!has_verdict(all, verdict)) return 0;
+  return static_cast<std::size_t>(std::ranges::count(all, verdict));
 }
 
 // out[i] = fn(out[i], other[i]), where fn gets 16 lines at a time.

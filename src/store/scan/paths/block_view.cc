@@ -57,7 +57,8 @@ bool block_view::prefers_columns() const {
   if (!plan.counting && ref().streams && q.where.asks_records()) return true;
   if (!plan.counting && ref().streams && !is_wanted_whole()) return true;
   if (q.where.asks_text() || ref().id_parts) return true;
-  if (!q.match->everything()) return prefers_column_words(ref(), *q.match);
+  if (!q.match->everything())
+    return prefers_column_words(ref(), *q.match, plan.uses(shortcut::template_regex));
   return plan.counting || !is_wanted_whole() || q.limit < ref().records;
 }
 
@@ -156,7 +157,8 @@ result<const line_selection*> block_view::select(const block_columns& ids,
   const ulid first = task.order.id(wanted.first);
   const ulid last = task.order.id(wanted.last);
   const key_range range{std::min(first, last), std::max(first, last)};
-  TRY_LET(parts_.selection, columns().select(ref(), ids, choice, q, range, parts_.erased));
+  TRY_LET(parts_.selection, columns().select(ref(), ids, choice, task, range, parts_.erased));
+  if (parts_.selection->used_regex) stats.profile.note(shortcut::template_regex, 1);
   return &*parts_.selection;
 }
 

@@ -133,14 +133,18 @@ class selected_rows final : public access_path {
     }
     const std::size_t lines = selected.lines.size() + selected.unknown.size();
     if (lines == 0) return no_matches(unlabelled);
-    // The whole text takes little longer than half of it, and it can be cached.
-    if (lines > view.ref().records / 2) return decline(decline_reason::many_lines);
+    // The whole text takes little longer than half of it, and it can be cached. After a regular
+    // expression, however, many columns are already decoded, and RE2 may not be needed at all.
+    if (lines > view.ref().records / 2 && !selected.used_regex)
+      return decline(decline_reason::many_lines);
     std::string_view text;
     {
       const scan_timer timed = view.time(&query_stats::decode_time);
       TRY_LET(text, view.columns().assemble(selected.lines, selected.unknown));
     }
-    TRY_LET(const std::size_t hits, finder_.find_in_lines(view, *view.q.match, text));
+    const bool all_match = selected.used_regex && selected.matched;
+    TRY_LET(const std::size_t hits,
+            finder_.find_in_lines(view, all_match ? any_line_ : *view.q.match, text));
     if (hits == 0) return no_matches(unlabelled);
     view.columns().renumber(finder_.number_hits(text));
     TRY_LET(path_outcome outcome, finder_.collect(view, text, false));
@@ -150,6 +154,7 @@ class selected_rows final : public access_path {
 
  private:
   row_finder finder_;
+  const matcher any_line_ = *matcher::make("", false);
 };
 
 class row_scan final : public access_path {
