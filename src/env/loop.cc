@@ -1,9 +1,5 @@
 #include "env/loop.h"
 
-#include <sys/resource.h>
-#include <sys/syscall.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/executor_work_guard.hpp>
@@ -11,7 +7,6 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include <thread>
 
 #include "env/asio_calls.h"
 
@@ -21,30 +16,22 @@ namespace asio = boost::asio;
 
 namespace {
 
-// Once a thread. Best effort: where it is refused, searches run like everything else.
-void lower_priority() {
-  constexpr int steps = 5;
-  thread_local const int done = [] {
-    const auto self = static_cast<id_t>(::syscall(SYS_gettid));
-    return ::setpriority(PRIO_PROCESS, self, ::getpriority(PRIO_PROCESS, self) + steps);
-  }();
-  static_cast<void>(done);
-}
+// Receiving and writing go before searches, and searches go before the helpers of a merge.
+constexpr int search_niceness = 5;
+constexpr int helper_niceness = 10;
 
 // Does `work` on the pool, then completes `handler` where its coroutine lives. The guard keeps the
 // loop running meanwhile.
 struct pool_call {
-  asio::thread_pool& pool;
-  bool low_priority;
+  thread_pool& pool;
 
   template <class Handler>
   void operator()(Handler handler, std::function<void()> work) const {
-    auto guard = asio::make_work_guard(handler);
-    asio::post(pool, [guard = std::move(guard), handler = std::move(handler),
-                      work = std::move(work), low = low_priority]() mutable {
-      if (low) lower_priority();
+    const auto guard = asio::make_work_guard(handler);
+    const auto shared = std::make_shared<Handler>(std::move(handler));  // It cannot be copied.
+    pool.post([guard, shared, work = std::move(work)] {
       work();
-      asio::post(guard.get_executor(), std::move(handler));
+      asio::post(guard.get_executor(), std::move(*shared));
     });
   }
 };
@@ -68,17 +55,14 @@ class real_alarm final : public alarm {
 
 }  // namespace
 
-real_loop::real_loop(unsigned pool_threads)
-    : threads_(std::max(pool_threads, 1U)),
-      search_threads_(std::max(std::thread::hardware_concurrency(), 1U)),
-      pool_(threads_),
-      searchers_(search_threads_) {}
+real_loop::real_loop(unsigned pool_threads, unsigned cores)
+    : helpers_(cores - 1, helper_niceness),
+      pool_(std::max(pool_threads, 1U), 0),
+      searchers_(cores, search_niceness) {}
 
 real_loop::~real_loop() {
   pool_.stop();
   searchers_.stop();
-  pool_.join();
-  searchers_.join();
 }
 
 asio::any_io_executor real_loop::executor() {
@@ -98,7 +82,7 @@ awaitable<void> real_loop::sleep(duration d) {
 }
 
 awaitable<void> real_loop::run_on_pool(std::function<void()> work, lane on) {
-  const pool_call call{on == lane::search ? searchers_ : pool_, on == lane::search};
+  const pool_call call{on == lane::search ? searchers_ : pool_};
   co_await asio::async_initiate<const asio::use_awaitable_t<>, void()>(call, asio::use_awaitable,
                                                                        std::move(work));
 }

@@ -4,50 +4,24 @@
 
 #include <algorithm>
 #include <limits>
-#include <optional>
 #include <string>
-#include <string_view>
 
-#include "oklog/base/text.h"
+#include "env/cgroups.h"
 #include "oklog/env/real.h"
 
 namespace oklog::env {
 namespace {
 
-constexpr std::size_t facts_bytes_max = std::size_t{64} * 1024;
-
-// Reads a fixed amount, because kernel files report a size of 0. Returns "" if the file is missing.
-std::string facts_in(filesystem& fs, const std::string& path) {
-  const auto file = fs.open_read(path);
-  std::string text(file ? facts_bytes_max : 0, '\0');
-  const auto got = file ? (*file)->read_at(0, text.data(), text.size()) : result<std::size_t>(0U);
-  text.resize(got ? *got : 0);
-  return text;
-}
-
-// Returns the number after `word` at the start of a line. Pass "" if the file holds only a number.
-std::optional<std::uint64_t> number_of(std::string_view text, std::string_view word) {
-  while (!text.empty()) {
-    std::string_view line = take_until(text, '\n');
-    if (!line.starts_with(word)) continue;
-    line = trim_left(line.substr(word.size()), " ");
-    if (const auto n = take_number<std::uint64_t>(line)) return n;
-  }
-  return std::nullopt;
-}
-
 // Holds the file names and keys that differ between cgroup v1 and v2.
 struct group_files {
-  const char* line;  // The text that precedes the group's path in /proc/self/cgroup.
-  const char* root;
+  const char* controller;
   const char* limit;
   const char* used;
   const char* cached[2];  // The memory.stat keys for the reclaimable page cache.
 };
 constexpr group_files versions[] = {
-    {"0::", "/sys/fs/cgroup", "/memory.max", "/memory.current", {"active_file", "inactive_file"}},
-    {"memory:",
-     "/sys/fs/cgroup/memory",
+    {"", "/memory.max", "/memory.current", {"active_file", "inactive_file"}},
+    {"memory",
      "/memory.limit_in_bytes",
      "/memory.usage_in_bytes",
      {"total_active_file", "total_inactive_file"}}};
@@ -94,27 +68,15 @@ void look_at_group(filesystem& fs, const group_files& names, const std::string& 
   m.available = std::min({m.available, left, m.total});
 }
 
-// Returns an empty string if the process does not belong to such a group.
-std::string group_path(std::string_view groups, std::string_view line) {
-  const std::size_t at = groups.find(line);
-  if (at == groups.npos) return {};
-  const std::size_t begin = at + line.size();
-  return std::string(groups.substr(begin, groups.find('\n', begin) - begin));
-}
-
 }  // namespace
 
 memory look_at_memory(filesystem& fs) {
   memory m = look_at_machine(fs);
   const std::string groups = facts_in(fs, "/proc/self/cgroup");
   for (const group_files& names : versions) {
-    // The limits of all parent groups also apply. A container sees its own group as the root.
-    std::string path = group_path(groups, names.line);
-    while (path.size() > 1) {
-      look_at_group(fs, names, names.root + path, m);
-      path.resize(path.rfind('/'));
+    for (const std::string& dir : cgroup_directories(groups, names.controller)) {
+      look_at_group(fs, names, dir, m);
     }
-    look_at_group(fs, names, names.root, m);
   }
   return m.total == unlimited ? memory() : m;
 }

@@ -10,6 +10,7 @@
 #include <csignal>
 #include <utility>
 
+#include "env/cores.h"
 #include "env/input.h"
 #include "env/loop.h"
 #include "env/posix_error.h"
@@ -33,12 +34,15 @@ namespace asio = boost::asio;
 
 struct real_world::impl {
   impl(std::unique_ptr<logger> l, unsigned pool_threads)
-      : log(std::move(l)), loop(pool_threads), net(loop), random(system_entropy()) {}
+      : log(std::move(l)),
+        loop(pool_threads, cores_within_quota(fs, cores_in_affinity_mask())),
+        net(loop),
+        random(system_entropy()) {}
 
   std::unique_ptr<logger> log;
+  posix_filesystem fs;
   real_loop loop;
   tcp_network net;
-  posix_filesystem fs;
   system_clock clock;
   prng random;
   bool minds_heap = false;

@@ -24,6 +24,8 @@
 
 namespace oklog::env {
 
+class helper_pool;
+
 template <class T>
 using awaitable = boost::asio::awaitable<T>;
 
@@ -53,6 +55,8 @@ class scheduler {
   virtual awaitable<void> run_on_pool(std::function<void()> work, lane on) = 0;
   // How many pieces of work a lane does at once.
   virtual unsigned pool_threads(lane on) const = 0;
+  // Returns the threads with which a job on the pool can share its work (see work_queue.h).
+  virtual helper_pool& helpers() = 0;
 };
 
 // co_await offload(scheduler, [&] { ... }): the value of a blocking or CPU-heavy function.

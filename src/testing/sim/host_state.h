@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "oklog/env/work_queue.h"
 #include "testing/sim/net_state.h"
 #include "testing/sim/timeline.h"
 #include "testing/sim/world.h"
@@ -106,7 +107,8 @@ class sim_clock final : public env::clock {
   duration booted_;
 };
 
-class sim_scheduler final : public env::scheduler {
+// Its helper never starts, so a job queues its steps as on two cores but runs them all itself.
+class sim_scheduler final : public env::scheduler, private env::helper_pool {
  public:
   sim_scheduler(timeline& time, prng random, const host_state* host)
       : time_(time), random_(random), host_(host) {}
@@ -117,8 +119,12 @@ class sim_scheduler final : public env::scheduler {
   env::awaitable<void> sleep(duration d) override { return time_.sleep(d); }
   env::awaitable<void> run_on_pool(std::function<void()> work, env::lane on) override;
   unsigned pool_threads(env::lane) const override { return 2; }
+  env::helper_pool& helpers() override { return *this; }
 
  private:
+  unsigned threads() const override { return 1; }
+  void post(std::function<void()>) override {}
+
   timeline& time_;
   prng random_;
   const host_state* host_;  // none: the world's own
