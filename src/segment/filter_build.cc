@@ -1,6 +1,11 @@
 #include <algorithm>
 #include <bit>
 #include <cstring>
+#include <utility>
+
+#if defined(__SSE2__)
+#include <emmintrin.h>
+#endif
 
 #include "oklog/base/ascii.h"
 #include "segment/filter_ids.h"
@@ -12,53 +17,94 @@ namespace {
 // A filter is folded while no more than this share of its bits would be set then.
 constexpr std::size_t fill_percent_max = 55;
 
-// Text is folded in pieces that stay in the first-level cache beside the bitmap.
-constexpr std::size_t piece_bytes = 4096;
-constexpr std::size_t vector_bytes = 64;
+constexpr std::size_t word_bytes = sizeof(std::uint64_t);
+constexpr std::uint64_t each_byte = 0x0101010101010101ULL;
 
-struct folded_piece {
-  alignas(vector_bytes) char bytes[piece_bytes + vector_bytes];
-
-  // Whole vectors, so that the loop within is vectorised; `from` may be short.
-  void take(const char* from, std::size_t size) {
-    std::memcpy(bytes, from, size);
-    for (std::size_t at = 0; at < size; at += vector_bytes) {
-      for (std::size_t i = 0; i < vector_bytes; ++i) {
-        const auto c = static_cast<unsigned char>(bytes[at + i]);
-        const auto letter = static_cast<unsigned char>(c - 'A') < 26;
-        bytes[at + i] = static_cast<char>(c | (letter ? 0x20 : 0));
-      }
-    }
-  }
-};
-
-void add_line(const char* line, std::size_t size, std::uint64_t mask, std::uint64_t* words) {
-  if (size < gram_bytes) return;
-  for (const char* const end = line + size - gram_bytes + 1; line != end; ++line) {
-    const std::uint64_t bit = gram_hash(line) & mask;
-    words[bit / 64] |= std::uint64_t{1} << (bit % 64);
-  }
+std::uint64_t word_at(const char* at) {
+  std::uint64_t word = 0;
+  std::memcpy(&word, at, sizeof word);
+  if constexpr (std::endian::native == std::endian::big) word = __builtin_bswap64(word);
+  return word;
 }
 
+// Converts the letters A to Z in all eight bytes to lower case.
+std::uint64_t lower_case_word(std::uint64_t word) {
+  const std::uint64_t low = word & each_byte * 0x7f;
+  const std::uint64_t letters =
+      (low + each_byte * (0x80 - 'A')) & ~(low + each_byte * (0x7f - 'Z'));
+  return word | (letters & ~word & each_byte * 0x80) >> 2;
+}
+
+bool has_line_feed_byte(std::uint64_t word) {
+  const std::uint64_t differences = word ^ each_byte * '\n';
+  return ((differences - each_byte) & ~differences & each_byte * 0x80) != 0;
+}
+
+// Returns the number of equal bytes at `earlier` and `at`, or less if they reach close to `end`.
+std::size_t repeated_bytes(const char* earlier, const char* at, const char* end) {
+  std::size_t size = 0;
+#if defined(__SSE2__)
+  for (; size + sizeof(__m128i) <= static_cast<std::size_t>(end - at); size += sizeof(__m128i)) {
+    const __m128i first = _mm_loadu_si128(reinterpret_cast<const __m128i*>(earlier + size));
+    const __m128i second = _mm_loadu_si128(reinterpret_cast<const __m128i*>(at + size));
+    const auto equal = static_cast<unsigned>(_mm_movemask_epi8(_mm_cmpeq_epi8(first, second)));
+    if (equal != 0xffff) return size + static_cast<std::size_t>(std::countr_one(equal));
+  }
+#endif
+  for (; size + word_bytes <= static_cast<std::size_t>(end - at); size += word_bytes) {
+    const std::uint64_t difference = word_at(earlier + size) ^ word_at(at + size);
+    if (difference != 0) return size + static_cast<std::size_t>(std::countr_zero(difference)) / 8;
+  }
+  return size;
+}
+
+// Sets the bit of each gram. Most of a log repeats earlier lines, whose grams are already set, so
+// repeated text is found with a small hash table and skipped.
 void add_text(std::string_view text, std::uint64_t mask, std::uint64_t* words) {
-  folded_piece piece{};
-  std::size_t at = 0;
-  while (text.size() - at >= gram_bytes) {
-    const std::size_t size = std::min(text.size() - at, piece_bytes);
-    piece.take(text.data() + at, size);
-    std::size_t line = 0;
-    while (line < size) {
-      const void* feed = std::memchr(piece.bytes + line, '\n', size - line);
-      const std::size_t end =
-          feed == nullptr ? size
-                          : static_cast<std::size_t>(static_cast<const char*>(feed) - piece.bytes);
-      add_line(piece.bytes + line, end - line, mask, words);
-      if (feed == nullptr) break;
-      line = end + 1;
+  constexpr std::size_t grams_per_word = word_bytes - gram_bytes + 1;
+  constexpr int table_log2_max = 13;
+  const auto add_gram = [mask, words](std::uint64_t gram) {
+    const std::uint64_t bit = gram_hash(gram) & mask;
+    words[bit / 64] |= std::uint64_t{1} << (bit % 64);
+  };
+  const auto add_within_line = [&add_gram](std::uint64_t gram) {
+    if (!has_line_feed_byte(gram & gram_mask)) add_gram(gram);
+  };
+  const auto add_word = [&](std::uint64_t word) {
+    const std::uint64_t lower = lower_case_word(word);
+    if (has_line_feed_byte(word)) {
+      for (std::size_t i = 0; i < grams_per_word; ++i) add_within_line(lower >> 8 * i);
+      return;
     }
-    if (at + size == text.size()) break;
-    // The next piece begins with the last bytes of this one, whose grams reach over its end.
-    at += std::max(line, size - (gram_bytes - 1));
+#pragma GCC unroll 4
+    for (std::size_t i = 0; i < grams_per_word; ++i) add_gram(lower >> 8 * i);
+  };
+  const int table_log2 =
+      std::clamp(static_cast<int>(std::bit_width(text.size())) - 3, 1, table_log2_max);
+  std::vector<std::uint32_t> positions(std::size_t{1} << table_log2);
+  const char* const begin = text.data();
+  const char* const end = begin + text.size();
+  const char* at = begin;
+  // The longer the text has not repeated, the more words are added before the next look-up.
+  std::size_t misses = 0;
+  while (static_cast<std::size_t>(end - at) >= word_bytes) {
+    const std::uint64_t word = word_at(at);
+    std::uint32_t& position = positions[word * 0x9e3779b97f4a7c15ULL >> (64 - table_log2)];
+    const char* const earlier =
+        begin + std::exchange(position, static_cast<std::uint32_t>(at - begin));
+    if (word_at(earlier) == word && earlier != at) {
+      at += grams_per_word + repeated_bytes(earlier + word_bytes, at + word_bytes, end);
+      misses = 0;
+      continue;
+    }
+    const auto spare = static_cast<std::size_t>(end - at) - word_bytes;
+    const char* const last = at + std::min(misses++ / 16 * grams_per_word, spare);
+    for (; at <= last; at += grams_per_word) add_word(word_at(at));
+  }
+  for (; static_cast<std::size_t>(end - at) >= gram_bytes; ++at) {
+    char gram[word_bytes] = {};
+    std::memcpy(gram, at, gram_bytes);
+    add_within_line(lower_case_word(word_at(gram)));
   }
 }
 
@@ -77,18 +123,33 @@ void fold(std::vector<std::uint64_t>& words) {
   words.resize(half);
 }
 
-void add_marked(std::string_view text, std::span<const columns::text_span> ids, std::uint64_t mask,
-                block_filter& filter) {
-  marked_text marked;
-  mark_ids(text, ids, marked);
-  add_text(marked.text, mask, filter.words.data());
-  for (const std::string_view id : marked.ids) {
-    for (const std::uint64_t hash : id_hashes(id)) {
-      filter.words[(hash & mask) / 64] |= std::uint64_t{1} << (hash % 64);
-    }
+// The text of a block as a filter sees it, in which IDs are replaced with a mark.
+class filtered_text {
+ public:
+  filtered_text(std::string_view text, std::span<const columns::text_span> ids) : text_(text) {
+    if (ids.empty()) return;
+    mark_ids(text, ids, marked_);
+    text_ = marked_.text;
   }
-  filter.ids = marked.shapes;
-}
+
+  block_filter filter(unsigned log2_bits) const {
+    const std::uint64_t mask = (std::uint64_t{1} << log2_bits) - 1;
+    block_filter made;
+    made.words.resize((mask + 1) / 64);
+    add_text(text_, mask, made.words.data());
+    for (const std::string_view id : marked_.ids) {
+      for (const std::uint64_t hash : id_hashes(id)) {
+        made.words[(hash & mask) / 64] |= std::uint64_t{1} << (hash % 64);
+      }
+    }
+    made.ids = marked_.shapes;
+    return made;
+  }
+
+ private:
+  std::string_view text_;
+  marked_text marked_;
+};
 
 // One bit for each gram.
 unsigned ample_log2(std::string_view text) {
@@ -107,26 +168,19 @@ bool is_sparse(const std::vector<std::uint64_t>& words) {
 block_filter unfolded_filter(std::string_view text, std::span<const columns::text_span> ids) {
   constexpr unsigned cached_log2 = 18;
   const unsigned ample = ample_log2(text);
+  const filtered_text filtered(text, ids);
   if (ample > cached_log2 + 1) {
-    block_filter small = filter_of_size(text, cached_log2, ids);
+    block_filter small = filtered.filter(cached_log2);
     if (is_sparse(small.words)) return small;
   }
-  return filter_of_size(text, ample, ids);
+  return filtered.filter(ample);
 }
 
 }  // namespace
 
 block_filter filter_of_size(std::string_view text, unsigned log2_bits,
                             std::span<const columns::text_span> ids) {
-  const std::size_t bits = std::size_t{1} << log2_bits;
-  block_filter filter;
-  filter.words.resize(bits / 64);
-  if (ids.empty()) {
-    add_text(text, bits - 1, filter.words.data());
-  } else {
-    add_marked(text, ids, bits - 1, filter);
-  }
-  return filter;
+  return filtered_text(text, ids).filter(log2_bits);
 }
 
 unsigned block_filter::log2_bits() const {
