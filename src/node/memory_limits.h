@@ -24,6 +24,7 @@ struct memory_limits {
   std::size_t pushed = std::size_t{256} * 1024 * 1024;  // Bytes of pushed text in flight.
   std::size_t rules = alert_rules_max;                  // The maximum number of alert rules.
   std::size_t rule_queries = 8;  // Concurrent alert queries, each for short and long time ranges.
+  std::size_t write_helpers = 15;  // Further threads that encode blocks, each with about 25 MiB.
 
   // Returns how many bytes of matches the query of one alert rule may buffer.
   std::size_t rule_matches() const { return matches / 8 / rule_queries; }
@@ -48,6 +49,7 @@ inline memory_limits limits_for(std::uint64_t total) {
   lower(m.pushed, total / 4, 64 * mib);             // The largest request must always fit.
   lower(m.rules, total / (448 * mib / 1024), 100);  // A "1 GB" machine reports less than 1 GiB.
   lower(m.rule_queries, total / (112 * mib), 2);
+  lower(m.write_helpers, total / (224 * mib), 0);
   return m;
 }
 

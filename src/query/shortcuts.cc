@@ -19,7 +19,7 @@ constexpr auto shortcut_names = std::to_array<std::string_view>(
      "coarse-ids",       "required-words",    "whole-ids",         "template-fields",
      "template-regex",   "table-from-rows",   "template-patterns", "overlap-check",
      "cut-at-limit",     "growing-ranges",    "store-totals",      "deferred-requests",
-     "cached-catalogs"});
+     "cached-catalogs",  "reuse-indexes"});
 static_assert(shortcut_names.size() == shortcut_count);
 
 constexpr auto decline_phrases = std::to_array<std::string_view>(

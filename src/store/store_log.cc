@@ -195,6 +195,14 @@ void store_log::take_back(std::shared_ptr<column_maker> maker,
         {{"blocks", counts.mismatches}});
   }
   idle = std::move(maker);
+  makers_used_ = clock_->boot();
+}
+
+void store_log::release_idle_encoders() {
+  constexpr duration idle_time = std::chrono::seconds(20);
+  if (clock_->boot() - makers_used_ < idle_time) return;
+  if (consume_maker_) consume_maker_->release_encoders();
+  if (compact_maker_) compact_maker_->release_encoders();
 }
 
 consume_job store_log::begin_consume(std::vector<consume_input> inputs) {
@@ -207,6 +215,7 @@ consume_job store_log::begin_consume(std::vector<consume_input> inputs, store_pl
   if (!in_a_hurry) job.maker_ = lend(consume_maker_);
   if (job.maker_ && writes_by_service_) job.sorting_.emplace(config_.compact);
   if (job.sorting_) job.drafts_below_ = drafts_below();
+  job.writing_ = config_.compact.writing;
   job.rules_ = rules_;
   job.slices_ = slices_;
   job.erasures_ = erasures_->in_force();
@@ -479,7 +488,7 @@ void anew_job::run() {
     }
     TRY_LET(rebuilt_segment rebuilt,
             rebuild_store_segment(*fs_, dir_, source_->name, what_, source_->footer.write_set,
-                                  unique_, *listed_, *more, summarize));
+                                  unique_, *listed_, *more, summarize_each_line));
     missing_ = std::move(rebuilt.missing);
     if (rebuilt.labels_lost)
       missing_ += missing_.empty() ? lost_labels : std::string("; ") + lost_labels;
@@ -1004,7 +1013,8 @@ result<std::string> store_log::bring_back(const std::string& name) {
   const std::string& path = config_.path;
   TRY_LET(rebuilt_segment rebuilt,
           rebuild_store_segment(*fs_, path, name, rebuild::readable_blocks, {store_id()},
-                                format(unique()), *erasures_->in_force()->listed, {}, summarize));
+                                format(unique()), *erasures_->in_force()->listed, {},
+                                summarize_each_line));
   if (!rebuilt.made.file) return std::move(rebuilt.missing);
   insert(std::make_shared<const store_segment>(std::move(rebuilt.made)));
   if (rebuilt.labels_lost) {
@@ -1080,6 +1090,7 @@ std::uint64_t store_log::drafts_below() const {
 
 std::optional<compact_job> store_log::begin_compact(bool busy, std::uint64_t room) {
   if (compacting_) return std::nullopt;
+  release_idle_encoders();
   compact_config config = config_.compact;
   config.room_bytes = room;
   if (busy) config.gather_bytes = config.target_bytes * busy_gathers;
@@ -1192,6 +1203,7 @@ void store_log::replace(const compacted& done, bool at_rest, const erased_ptr& l
                            {"dropped", done.dropped},
                            {"label_conflicts", done.label_conflicts},
                            {"copied_blocks", done.copied_blocks},
+                           {"reused_indexes", done.reused_indexes},
                            {"encoded_blocks", done.encoded_blocks}});
   for (const error& e : done.unremoved) {
     log_->error("cannot remove a segment that has been merged into others; will retry later",

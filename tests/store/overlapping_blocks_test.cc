@@ -82,7 +82,7 @@ struct workshop : shelf {
   }
   rebuilt_segment rebuilt(const segment_ptr& s, const erased_records& listed = {}) {
     return rebuild_store_segment(disk, "/s", s->name, rebuild::readable_blocks, {"a"},
-                                 format(ulid{2, ++files}), listed, {}, summarize)
+                                 format(ulid{2, ++files}), listed, {}, summarize_each_line)
         .value();
   }
   // Damages a block so that neither its IDs nor its text can be read.

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <array>
-#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <mutex>
@@ -57,10 +56,8 @@ class lazy_automaton {
  public:
   lazy_automaton(std::vector<std::string> patterns, bool ignore_case);
 
-  // Returns null if regex_automaton::make() does not support the patterns, or if the automaton has
-  // been useless for so many blocks that it is faster to go straight to RE2.
+  // Returns null if regex_automaton::make() does not support the patterns.
   const regex_automaton* get() const;
-  void note_block(bool was_useful) const { balance_ += was_useful ? 1 : -1; }
   // Returns a string that identifies the automaton in a cache.
   const std::string& key() const { return key_; }
 
@@ -68,7 +65,6 @@ class lazy_automaton {
   std::vector<std::string> patterns_;
   bool ignore_case_;
   std::string key_;
-  mutable std::atomic<std::int64_t> balance_ = 0;  // Useful blocks minus useless ones.
   mutable std::once_flag built_;
   mutable std::optional<regex_automaton> automaton_;
 };

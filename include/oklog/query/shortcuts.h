@@ -54,8 +54,10 @@ enum class shortcut : std::uint8_t {
   store_totals,
   deferred_requests,
   cached_catalogs,
+  // These make writing cheaper, so no query reports them.
+  reuse_indexes,
 };
-inline constexpr std::size_t shortcut_count = static_cast<int>(shortcut::cached_catalogs) + 1;
+inline constexpr std::size_t shortcut_count = static_cast<int>(shortcut::reuse_indexes) + 1;
 
 // Returns the name that users see, such as "prune-labels".
 std::string_view name(shortcut s);

@@ -18,6 +18,8 @@
 // they are to change between text and columns; the rest is decoded, merged, coalesced and encoded
 // anew. Memory: the decoded blocks that overlap at one point, up to a limit, and the output blocks.
 //
+// A copied block keeps its filter and its summary (K60).
+//
 // By service (L2, L5), long blocks are copied even if they overlap, as long as they share no id.
 // Files with little text have short blocks, so an open partition merges them once 64 MiB have
 // gathered.
@@ -37,6 +39,8 @@
 #include <vector>
 
 #include "oklog/base/time.h"
+#include "oklog/env/work_queue.h"
+#include "oklog/query/shortcuts.h"
 #include "oklog/record/erased_records.h"
 #include "oklog/segment/store_segment.h"
 
@@ -50,6 +54,12 @@ using segment_ptr = std::shared_ptr<const store_segment>;
 // Of their files.
 std::uint64_t sum_bytes(const std::vector<segment_ptr>& segments);
 
+// The settings for building blocks, both in merges and when consuming.
+struct write_options {
+  env::job_helpers helpers = {};
+  shortcut_set disabled = {};
+};
+
 struct compact_config {
   std::uint64_t target_bytes = 128ULL * 1024 * 1024;  // of file: -store.segment-target-size
   std::uint64_t gather_bytes = 0;            // of small segments, that are merged; 0: target_bytes
@@ -58,6 +68,7 @@ struct compact_config {
   duration quiet = std::chrono::minutes(2);  // without a new segment: at rest
   std::uint64_t room_bytes = ~0ULL;          // on disk: a merge that needs more waits
   bool keep_shapes = false;                  // in the footers of the outputs
+  write_options writing = {};
 };
 
 // The sizes of text in rules L2 and L5. They shrink with a target below 4 MiB.
@@ -102,6 +113,7 @@ struct compacted {
   std::uint64_t label_conflicts = 0;  // streams with a further set of labels: all are kept (K3)
   std::uint64_t written_bytes = 0;
   std::uint64_t copied_blocks = 0;  // not encoded again
+  std::uint64_t reused_indexes = 0;  // The copied blocks that were not indexed again either.
   std::uint64_t encoded_blocks = 0;
   std::vector<error> unremoved;  // of inputs whose removal failed: duplicates after a restart
 };

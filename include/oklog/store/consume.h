@@ -101,6 +101,7 @@ class consume_job {
   std::shared_ptr<column_maker> maker_;   // null: text
   std::optional<service_sizes> sorting_;  // nothing: not by service
   std::uint64_t drafts_below_ = 0;        // Small pieces of earlier windows are drafts (L5).
+  write_options writing_;
   erasures_ptr erasures_ = std::make_shared<erasures_in_force>();
   keep_rules rules_;
   wall_time old_by_{};

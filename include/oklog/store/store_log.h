@@ -351,6 +351,7 @@ class store_log {
   void note_too_old(const consumed& done);
   ulid unique();
   std::shared_ptr<column_maker> lend(std::shared_ptr<column_maker>& idle);
+  void release_idle_encoders();
   void take_back(std::shared_ptr<column_maker> maker, std::shared_ptr<column_maker>& idle);
 
   env::filesystem* fs_;
@@ -422,6 +423,7 @@ class store_log {
   // Between jobs, so that they remember what they learned of each topic.
   std::shared_ptr<column_maker> consume_maker_;
   std::shared_ptr<column_maker> compact_maker_;
+  boot_time makers_used_;
   std::shared_ptr<const slice_plan> slices_;
 };
 

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "node/erasures/erasure_source.h"
+#include "node/memory_limits.h"
 #include "node/store/cache_room.h"
+#include "oklog/env/memory.h"
 #include "oklog/env/repeat.h"
 #include "oklog/loss/report.h"
 #include "oklog/store/count_warmer.h"
@@ -116,6 +118,13 @@ env::awaitable<void> keep_counts_warm(env::environment e, const store_log& log) 
   }
 }
 
+// This call blocks, because it reads the limit on memory.
+env::job_helpers helpers_within_memory(const env::environment& env) {
+  const std::size_t allowed = limits_for(env::look_at_memory(env.fs).total).write_helpers;
+  env::helper_pool& pool = env.loop.helpers();
+  return {&pool, std::min(pool.threads(), static_cast<unsigned>(allowed))};
+}
+
 }  // namespace
 
 storer::storer(env::environment env, const store_options& options, metrics_registry& registry,
@@ -144,6 +153,7 @@ env::awaitable<result<>> storer::open() {
   if (erasures_ != nullptr) options_.log.erasures = erasures_->in_force();
   auto opened = co_await env::offload(env_.loop, [&] {
     options_.log.cache_bytes = cache_bytes_wanted(options_.cache_bytes, env_.fs);
+    options_.log.compact.writing = {helpers_within_memory(env_), options_.disabled_shortcuts};
     return store_log::open(env_.fs, env_.clock, options_.log, new_id, metrics_, env_.log);
   });
   if (!opened) co_return with_context("-store.path " + options_.log.path, opened.error());

@@ -107,7 +107,7 @@ class segment_rewrite::work {
     block_summary summary;
     // A file cannot mix parser versions, so summarize only if the copied summaries are current.
     if (summaries_.rules == field_rules) {
-      TRY_LET(summary, summarize(*block, *rest));
+      TRY_LET(summary, summarize_each_line(*block, *rest));
     }
     return append(std::move(*block), b.topic, std::move(filter), summary);
   }

@@ -24,5 +24,9 @@ inline constexpr std::string_view summary_of_streams;
 // once per template unless `disabled` has `template_fields`. Several threads may call this at once.
 result<block_summary> summarize(encoded_block& block, const batch& records,
                                 shortcut_set disabled = {});
+// Does the same without any shortcut, for the rare jobs that do not know which ones are disabled.
+inline result<block_summary> summarize_each_line(encoded_block& block, const batch& records) {
+  return summarize(block, records, shortcut_set::all());
+}
 
 }  // namespace oklog

@@ -1,17 +1,20 @@
 // Decides for each source (a topic or a service within it) whether to store its records as fields,
 // as templates or as text, in that order of preference, and builds the columnar blocks. It
 // remembers which encodings failed for each source, so that retrying them costs almost nothing. Its
-// methods are blocking, and only one job may use it at a time.
+// methods are blocking, and only one job may use it at a time. Only build() is thread-safe.
 #pragma once
 
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "oklog/columns/encoder.h"
+#include "oklog/env/guarded.h"
 #include "oklog/segment/block.h"
 #include "store/write/column_rules.h"
 
@@ -22,9 +25,38 @@ struct column_counts {
   std::uint64_t mismatches = 0;  // Blocks that failed round-trip verification and stayed as text.
 };
 
+// Describes the recent attempts to use one encoding for one source.
+struct encoding_history {
+  bool columnar = false;           // True if the last block was accepted in this encoding.
+  std::uint64_t skipped_left = 0;  // The number of bytes to skip before trying columns again.
+  unsigned refusals = 0;           // The number of consecutive failed attempts.
+  double accepted_share = 0;  // Columns below this fraction of the text size skip the comparison.
+  unsigned uncompared = 0;    // The number of blocks since the last size comparison.
+
+  void skip(std::size_t bytes) { skipped_left -= std::min<std::uint64_t>(skipped_left, bytes); }
+};
+
+struct source_history {
+  encoding_history fields;
+  encoding_history templates;
+  bool had_fields = false;  // The result of finds_fields() when fields last were not in use.
+};
+
+// An attempt to build one block. It has a copy of its source's history, so that attempts can run
+// concurrently. They then learn from each other a few blocks later.
+struct column_attempt {
+  source_history past;
+  column_counts counts = {};
+  std::vector<columns::text_span> ids = {};  // The positions of the IDs in the block's text.
+};
+
+// Blocks with less text gain too little from columns. Compaction later merges them with others.
+inline constexpr std::size_t columnar_bytes_min = std::size_t{32} * 1024;
+
 class column_maker {
  public:
-  explicit column_maker(std::uint64_t seed) : encoder_(rules_, seed) {}
+  explicit column_maker(std::uint64_t seed);
+  ~column_maker();
 
   // Sets whether free text may be stored as templates and variables (-store.columns=all).
   void allow_templates(bool yes) { templates_ = yes; }
@@ -38,7 +70,11 @@ class column_maker {
   // Returns nullopt if the records should remain text. REQUIRES: they all have the same topic.
   std::optional<encoded_block> make(const batch& records, std::string_view source = {});
   // Returns the positions of the IDs in the text of the most recently built block.
-  const std::vector<columns::text_span>& ids() const { return encoder_.ids(); }
+  const std::vector<columns::text_span>& ids() const { return ids_; }
+  // These are the three steps of make(). Several threads may call build() at once.
+  column_attempt begin_attempt(std::string_view source) { return {history_of(source)}; }
+  std::optional<encoded_block> build(const batch& records, column_attempt& attempt);
+  void end_attempt(std::string_view source, const column_attempt& attempt);
   // Records that `bytes` of the source's data were written as text.
   void note_text(std::string_view source, std::size_t bytes);
   // Guesses whether most records have fields, by sampling a few that contain no line feed.
@@ -47,33 +83,19 @@ class column_maker {
   bool may_suit(const batch& records) { return templates_ || finds_fields(records); }
 
   column_counts take_counts();
+  // Frees the encoders and their buffers. The sources' histories are kept.
+  void release_encoders();
 
  private:
-  // Describes the recent attempts to use one encoding for one source.
-  struct attempts {
-    bool columnar = false;           // True if the last block was accepted in this encoding.
-    std::uint64_t skipped_left = 0;  // The number of bytes to skip before trying columns again.
-    unsigned refusals = 0;           // The number of consecutive failed attempts.
-    double accepted_share = 0;  // Columns below this fraction of the text size skip the comparison.
-    unsigned uncompared = 0;    // The number of blocks since the last size comparison.
+  class block_encoder;
 
-    void skip(std::size_t bytes) { skipped_left -= std::min<std::uint64_t>(skipped_left, bytes); }
-  };
-  struct history {
-    attempts fields;
-    attempts templates;
-    bool had_fields = false;  // The result of finds_fields() when fields last were not in use.
-  };
+  source_history& history_of(std::string_view source);
 
-  history& history_of(std::string_view source);
-  bool encode(const batch& records, history& past);
-  bool accept(columns::outcome outcome, const batch& records, double share_max, attempts& past);
-  bool is_smaller_than_text(const batch& records, double share_max, attempts& past) const;
-
+  std::uint64_t seed_;
   column_rules rules_;
-  columns::encoder encoder_;
-  std::string frames_;
-  std::map<std::string, history, std::less<>> sources_;
+  env::guarded<std::vector<std::unique_ptr<block_encoder>>> idle_encoders_;
+  std::vector<columns::text_span> ids_;
+  std::map<std::string, source_history, std::less<>> sources_;
   column_counts counts_;
   bool templates_ = false;
 };

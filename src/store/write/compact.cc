@@ -69,8 +69,10 @@ result<> choose_order(const compact_plan& plan, const compact_config& config, se
 // Merges the plan's inputs through both writers. Success: every output is on disk, and the inputs'
 // sets are what the outputs' and the dropped records' make together (K11).
 result<> merge_inputs(const compact_plan& plan, piece_writer& main, piece_writer& tail,
-                      const erased_records* listed, merge_counts& counts) {
-  const merge_target target{plan.inputs.front()->footer.partition, plan.seam, &main, &tail, listed};
+                      const erased_records* listed, shortcut_set disabled, merge_counts& counts) {
+  merge_target target{plan.inputs.front()->footer.partition, plan.seam, &main, &tail, listed};
+  input_indexes indexes;
+  if (!disabled.has(shortcut::reuse_indexes)) target.indexes = &indexes;
   for (auto& [topic, blocks] : blocks_by_topic(plan.inputs)) {
     topic_merge merge(topic, std::move(blocks), target, counts);
     TRY(merge.run());
@@ -128,8 +130,10 @@ void compact_job::run() {
   const std::vector<std::string> write_set = joined_write_sets(plan.inputs);
   const auto kept = [&write_set](const partition&) { return write_set; };
   stream_labels labels;
-  piece_writer main(*fs_, dir_, ids, config_.target_bytes, {kept, ""}, labels, maker_.get());
-  piece_writer tail(*fs_, dir_, ids, config_.target_bytes, {kept, ""}, labels, maker_.get());
+  piece_writer main(*fs_, dir_, ids, config_.target_bytes, {kept, ""}, labels, maker_.get(),
+                    config_.writing);
+  piece_writer tail(*fs_, dir_, ids, config_.target_bytes, {kept, ""}, labels, maker_.get(),
+                    config_.writing);
   // The tail is small, and is merged again soon.
   if (config_.keep_shapes) main.keep_shapes();
   merge_counts counts;
@@ -140,7 +144,7 @@ void compact_job::run() {
     if (sorts_in_ != nullptr) {
       TRY(choose_order(plan, config_, service_census(labels, *maker_), *sorts_in_, main, tail));
     }
-    TRY(merge_inputs(plan, main, tail, listed_.get(), counts));
+    TRY(merge_inputs(plan, main, tail, listed_.get(), config_.writing.disabled, counts));
     merged = true;
     TRY_LET(done.outputs, open_published(*fs_, dir_, main.published()));
     TRY_LET(const auto tails, open_published(*fs_, dir_, tail.published()));
@@ -164,6 +168,7 @@ void compact_job::run() {
   done.label_conflicts = labels.conflicts();
   done.written_bytes = main.written_bytes() + tail.written_bytes();
   done.copied_blocks = main.copied_blocks() + tail.copied_blocks();
+  done.reused_indexes = main.reused_indexes() + tail.reused_indexes();
   done.encoded_blocks = main.encoded_blocks() + tail.encoded_blocks();
   done_ = std::move(done);
 }

@@ -135,13 +135,14 @@ class consume_run {
  public:
   consume_run(env::filesystem& fs, data_directory& home, piece_placement placement, ulid unique,
               column_maker* maker, const keep_rules& rules, wall_time old_by,
-              const erasures_in_force& erasures)
+              const erasures_in_force& erasures, const write_options& options)
       : home_(home),
         rules_(rules),
         old_by_(old_by),
         erasures_(erasures),
         ids_(unique),
-        writer_(fs, home.path(), ids_, ~std::uint64_t{0}, std::move(placement), labels_, maker) {}
+        writer_(fs, home.path(), ids_, ~std::uint64_t{0}, std::move(placement), labels_, maker,
+                options) {}
 
   // `input` is borrowed until finish(), which frees its bytes as soon as it can.
   result<> take(consume_input& input);
@@ -196,7 +197,6 @@ class consume_run {
   std::vector<copied_block> copied_;
   std::uint64_t decoded_bytes_ = 0;
   std::string buffer_;
-  std::string spare_text_;  // memory for the next block's
   std::optional<std::uint32_t> shard_;
   const slice_plan* slices_ = nullptr;
 };
@@ -281,6 +281,7 @@ result<bool> consume_run::keep_whole(const source_block& from, std::string_view 
   if (census_) {
     for (const id_run& run : ids->runs) census_->add_stream(copy.topic, run.stream);
     census_->add_encoded_lines(copy.topic, bytes);
+    census_->add_text_size(ref.raw_bytes);
   }
   decoded_bytes_ += bytes.size();
   copied_.push_back(std::move(copy));
@@ -290,7 +291,7 @@ result<bool> consume_run::keep_whole(const source_block& from, std::string_view 
 // Counts the records of a block. Nothing if it is damaged, which is counted, too.
 result<std::optional<batch>> consume_run::decode(std::string_view bytes, std::size_t input) {
   consumed_segment& segment = done_.segments[input];
-  auto records = decode_block(bytes, text_check::whole, std::move(spare_text_));
+  auto records = decode_block(bytes, text_check::whole);
   if (!records && records.error().code != errc::corruption) return std::move(records).error();
   if (!records) {
     ++segment.damaged_blocks;
@@ -424,9 +425,7 @@ result<> consume_run::write_copied(copied_block& c) {
   if (!records) return {};
   done_.records_out += records->records();
   decoded_block whole{std::move(c.block), std::move(*records), {}};
-  TRY(writer_.add_block(whole, c.where));
-  spare_text_ = std::move(whole.records).take_text();
-  return {};
+  return writer_.add_block(whole, c.where);
 }
 
 result<> consume_run::write(const merged& m, const std::vector<topic_terms>& terms,
@@ -504,7 +503,7 @@ void consume_job::run() {
     return write_set(where, placement_.accepting, placement_.factor, placement_.sites);
   };
   consume_run run(*fs_, *home_, {holders, home_->id()}, unique_, maker_.get(), rules_, old_by_,
-                  *erasures_);
+                  *erasures_, writing_);
   const auto all = [&]() -> result<> {
     if (sorting_) run.allow_sorting(*sorting_, *maker_, drafts_below_);
     run.slice_by(slices_.get());

@@ -1,24 +1,16 @@
 #include "store/write/piece_writer.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "oklog/base/assert.h"
 #include "oklog/query/fields.h"
-#include "store/summary/summarize.h"
-#include "store/write/column_maker.h"
 
 namespace oklog {
 namespace {
 
-// Records of one ULID stay in one block, so that the ranges of neighbours never touch, unless a
-// reader would refuse so large a block. REQUIRES: `block` is not empty.
-bool ends_before(const batch& block, const record_view& next, bool columnar) {
-  const std::size_t size = block.bytes() + next.text.size() + 1;
-  const bool full = columnar
-                        ? size > columns::text_bytes_target || block.records() >= columns::lines_max
-                        : size > block_bytes_target;
-  return (full && next.id != block.max()) || size > block_bytes_max;
-}
+// Waking a helper costs more than building a block with less text.
+constexpr std::size_t shared_block_bytes_min = std::size_t{16} * 1024;
 
 // Calls fn(record) for each one until it fails.
 template <class Fn>
@@ -34,14 +26,17 @@ result<> try_each(const batch& records, Fn&& fn) {
 
 piece_writer::piece_writer(env::filesystem& fs, std::string dir, id_source& ids,
                            std::uint64_t file_bytes_max, piece_placement placement,
-                           const stream_labels& labels, column_maker* maker)
+                           const stream_labels& labels, column_maker* maker,
+                           const write_options& options)
     : fs_(&fs),
       dir_(std::move(dir)),
       ids_(&ids),
       file_bytes_max_(file_bytes_max),
       placement_(std::move(placement)),
       labels_(&labels),
-      maker_(maker) {}
+      maker_(maker),
+      disabled_(options.disabled),
+      work_(options.helpers) {}
 
 void piece_writer::sort_by_service(service_sizes sizes, std::vector<file_cut> cuts) {
   ASSERT(maker_ != nullptr && !writer_, "L3: whole files are by service, and only with columns");
@@ -68,7 +63,9 @@ result<> piece_writer::move_to(const partition& where, std::string_view topic, c
   TRY(flush_block());
   std::erase_if(cuts_, is_passed);
   pending_.source = topic_ = topic;
-  return new_file ? open(where) : result<>();
+  if (!new_file) return {};
+  TRY(write_submitted());
+  return open(where);
 }
 
 result<> piece_writer::add(const record_view& r, const partition& where) {
@@ -76,6 +73,7 @@ result<> piece_writer::add(const record_view& r, const partition& where) {
   filling_block& block = sorter_ ? sorter_->block_for(r) : pending_;
   if (!block.records.empty() && ends_before(block.records, r, block.for_columns)) {
     TRY(write(block));
+    std::swap(block.records, spare_);
   }
   if (block.records.empty()) {
     block.for_columns = maker_ != nullptr && !block.line_feeds && !writes_draft() &&
@@ -99,10 +97,15 @@ result<bool> piece_writer::copy_block(decoded_block& block, const partition& whe
   if ((!source && !mixed_too) || !keeps_form(block, source)) return false;
   TRY(move_to(where, topic, records.min()));
   TRY(write(pending_));
-  if (maker_ != nullptr && source && !block.encoded.header.columnar)
-    maker_->note_text(*source, records.bytes());
+  auto task = std::make_unique<block_task>();
+  task->records = std::move(block.records);
+  task->source = source;
+  task->copy = std::move(block.encoded);
+  task->copied_ids = std::move(block.details.ids);
+  task->indexes = std::move(block.indexes);
   ++copied_blocks_;
-  TRY(append(std::move(block.encoded), records, block.details.ids));
+  if (!task->indexes.filter.words.empty() && (task->indexes.summary || !sorter_)) ++reused_indexes_;
+  TRY(submit(std::move(task)));
   return true;
 }
 
@@ -127,59 +130,63 @@ result<> piece_writer::flush_block() {
 }
 
 result<> piece_writer::write(filling_block& block) {
-  batch& records = block.records;
-  if (records.empty()) return {};
-  const bool encodes = block.for_columns && !writes_draft();
-  auto columnar = encodes ? maker_->make(records, block.source) : std::nullopt;
-  if (columnar) {
-    ++encoded_blocks_;
-    TRY(append(std::move(*columnar), records, maker_->ids()));
-  } else {
-    if (maker_ != nullptr) maker_->note_text(block.source, records.bytes());
-    TRY(block.for_columns ? write_as_text(records) : write_text_block(records));
+  if (block.records.empty()) return {};
+  auto task = std::make_unique<block_task>();
+  task->records = std::exchange(block.records, batch());
+  task->source = block.source;
+  task->is_long = block.for_columns;
+  if (block.for_columns && !writes_draft()) task->attempt = maker_->begin_attempt(block.source);
+  return submit(std::move(task));
+}
+
+result<> piece_writer::submit(std::unique_ptr<block_task> task) {
+  task->needs_summary = sorter_ && !writes_draft();
+  task->needs_shares = !labels_->empty();
+  // If files end at a size, the block may still go to the next file.
+  task->needs_patterns = shapes_ && (shapes_->wants_more() || !sorter_);
+  task->disabled = disabled_;
+  block_task* const queued = tasks_.emplace_back(std::move(task)).get();
+  work_.add([queued, maker = maker_] { queued->run(maker); },
+            queued->records.bytes() < shared_block_bytes_min);
+  return work_.is_full() ? write_oldest() : result<>();
+}
+
+result<> piece_writer::write_oldest() {
+  work_.finish_oldest();
+  const std::unique_ptr<block_task> task = std::move(tasks_.front());
+  tasks_.pop_front();
+  if (task->attempt) maker_->end_attempt(*task->source, *task->attempt);
+  TRY(task->outcome);
+  if (maker_ != nullptr && task->source && !task->blocks.front().encoded.header.columnar) {
+    maker_->note_text(*task->source, task->records.bytes());
   }
-  records.clear();
+  for (finished_block& block : task->blocks) {
+    TRY(append(std::move(block), task->records.topics().front()));
+  }
+  if (task->copy) return {};
+  encoded_blocks_ += task->blocks.size();
+  spare_ = std::move(task->records);
+  spare_.clear();
   return {};
 }
 
-// In blocks of the usual size.
-result<> piece_writer::write_as_text(const batch& records) {
-  batch part;
-  TRY(try_each(records, [&](const record_view& r) -> result<> {
-    if (!part.empty() && ends_before(part, r, false)) {
-      TRY(write_text_block(part));
-      part.clear();
-    }
-    part.add(r);
-    return {};
-  }));
-  return write_text_block(part);
-}
-
-result<> piece_writer::write_text_block(const batch& records) {
-  ++encoded_blocks_;
-  // The labels go to the file's index.
-  return append(encode_block(records, block_compression_level, {}), records, {});
+result<> piece_writer::write_submitted() {
+  while (!tasks_.empty()) {
+    TRY(write_oldest());
+  }
+  return {};
 }
 
 // A file is closed before the block that would make it too large.
-result<> piece_writer::append(encoded_block block, const batch& records,
-                              std::span<const columns::text_span> ids) {
-  const std::string& topic = records.topics().front();
-  set_digest digest;
-  records.for_each([&digest](const record_view& r) { digest.add(r); });
-  block_filter filter = build_filter(records.text(), block.bytes.size(), ids);
-  const bool summarizes = sorter_ && !writes_draft();
-  TRY_LET(const block_summary summary, summarizes ? summarize(block, records) : block_summary());
-  const std::size_t size = block.bytes.size() + filter.bytes();
+result<> piece_writer::append(finished_block block, const std::string& topic) {
+  const std::size_t size = block.encoded.bytes.size() + block.filter.bytes();
   if (!writer_->empty() && writer_->file_bytes() + size > file_bytes_max_) {
     TRY(open(where_));
   }
-  if (shapes_) shapes_->add(records);
-  std::vector<stream_share> shares;
-  if (!labels_->empty()) shares = shares_of(records);
-  TRY(writer_->append(std::move(block), topic, digest, std::move(filter), shares));
-  writer_->keep_summary(summary);
+  if (shapes_) shapes_->add(block.patterns);
+  TRY(writer_->append(std::move(block.encoded), topic, block.digest, std::move(block.filter),
+                      block.shares));
+  writer_->keep_summary(block.summary);
   return {};
 }
 
@@ -210,10 +217,13 @@ result<> piece_writer::publish() {
 
 result<> piece_writer::finish() {
   TRY(flush_block());
+  TRY(write_submitted());
   return publish();
 }
 
 error piece_writer::abandon(error why) {
+  work_.clear();
+  tasks_.clear();
   writer_.reset();
   for (const auto& p : published_) {
     const auto removed = fs_->remove(dir_ + "/" + p.name);

@@ -1,8 +1,10 @@
 // Writes records that come in the store's order (partition, topic, ULID, text) into as many store
 // segments as it takes: cuts blocks at 256 KiB of text (columnar ones at 1 MiB) and files at a
-// size, and publishes each file by rule C1. It can sort them by service. Blocking; one thread.
+// size, and publishes each file by rule C1. It can sort them by service. Its methods block and
+// belong to one thread, but helpers may build the blocks, which are still written in order (K61).
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -12,12 +14,10 @@
 
 #include "oklog/segment/store_segment.h"
 #include "oklog/store/compact.h"
-#include "store/scan/kept_shapes.h"
+#include "store/write/block_task.h"
 #include "store/write/service_sorter.h"
 
 namespace oklog {
-
-class column_maker;
 
 // Hands out ids for file names.
 class id_source {
@@ -34,6 +34,7 @@ struct decoded_block {
   encoded_block encoded;
   batch records;
   columnar_details details;
+  block_indexes indexes = {};
 };
 
 // Where the pieces of a partition belong.
@@ -55,7 +56,8 @@ class piece_writer {
   // `labels`: of all streams that are to come, as far as they are known; outlives it. So does
   // `maker`; null: all blocks are written as text.
   piece_writer(env::filesystem& fs, std::string dir, id_source& ids, std::uint64_t file_bytes_max,
-               piece_placement placement, const stream_labels& labels, column_maker* maker);
+               piece_placement placement, const stream_labels& labels, column_maker* maker,
+               const write_options& options = {});
 
   // The footers get the shapes of their lines. REQUIRES: nothing was added yet.
   void keep_shapes() { shapes_.emplace(); }
@@ -71,8 +73,8 @@ class piece_writer {
 
   // REQUIRES: after the record before, in the store's order.
   result<> add(const record_view& r, const partition& where);
-  // A whole block of one topic. It is copied, and its bytes are taken, if it has the form that is
-  // wanted. REQUIRES: as add(), for all its records; not of one ULID with the record before.
+  // A whole block of one topic. It is copied, and its contents are taken, if it has the form that
+  // is wanted. REQUIRES: as add(), for all its records; not of one ULID with the record before.
   result<> add_block(decoded_block& block, const partition& where);
   // The same, but false if it cannot be copied. By service it only REQUIRES that its first record
   // is in order, that it is not cut, and that none of its records is added again. `mixed_too`: even
@@ -88,6 +90,8 @@ class piece_writer {
   const std::vector<store_segment_writer::published>& published() const { return published_; }
   std::uint64_t encoded_blocks() const { return encoded_blocks_; }
   std::uint64_t copied_blocks() const { return copied_blocks_; }
+  // Returns the number of copied blocks that needed neither a new filter nor a new summary.
+  std::uint64_t reused_indexes() const { return reused_indexes_; }
   std::uint64_t written_bytes() const { return written_bytes_; }
 
   // Removes what was published: for those who failed, because of `why`, before anybody was told.
@@ -100,10 +104,10 @@ class piece_writer {
   result<> move_to(const partition& where, std::string_view topic, const ulid& id);
   bool keeps_form(const decoded_block& block, const std::optional<std::string>& source);
   result<> write(filling_block& block);
-  result<> write_as_text(const batch& records);
-  result<> write_text_block(const batch& records);
-  result<> append(encoded_block block, const batch& records,
-                  std::span<const columns::text_span> ids);
+  result<> submit(std::unique_ptr<block_task> task);
+  result<> write_oldest();
+  result<> write_submitted();
+  result<> append(finished_block block, const std::string& topic);
   result<> publish();
 
   env::filesystem* fs_;
@@ -126,7 +130,12 @@ class piece_writer {
   std::vector<store_segment_writer::published> published_;
   std::uint64_t encoded_blocks_ = 0;
   std::uint64_t copied_blocks_ = 0;
+  std::uint64_t reused_indexes_ = 0;
   std::uint64_t written_bytes_ = 0;
+  shortcut_set disabled_;
+  batch spare_;  // The memory of a block that has been written, for the next one.
+  std::deque<std::unique_ptr<block_task>> tasks_;  // These have been submitted but not written.
+  env::work_queue work_;                           // It runs `tasks_`, so it is destroyed first.
 };
 
 // Opens what was published, for the table of live segments.

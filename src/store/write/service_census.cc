@@ -16,7 +16,13 @@ void service_census::add_stream(std::string_view topic, std::uint64_t stream) {
   sorts_ = first_services_.try_emplace(topic_, key).first->second != key;
 }
 
+void service_census::add_text_size(std::uint64_t bytes) {
+  text_bytes_ += bytes;
+  sorts_ = sorts_ || (maker_->allows_templates() && text_bytes_ >= columnar_bytes_min);
+}
+
 void service_census::add_lines(const batch& records) {
+  add_text_size(records.bytes());
   sorts_ = sorts_ || (!records.lengths().empty() && maker_->may_suit(records));
 }
 
@@ -29,6 +35,7 @@ void service_census::add_encoded_lines(const std::string& topic, std::string_vie
 void service_census::add_segment(const store_segment& segment) {
   const store_footer& footer = segment.footer;
   sorts_ = sorts_ || footer.by_service;
+  add_text_size(footer.raw_bytes);
   if (!sorts_ && segment.streams) {
     const auto table = segment.streams->table();
     if (!table) return;

@@ -1,5 +1,6 @@
-// Decides whether to group records by service. They are grouped if a topic has several services, or
-// if multi-line records would prevent columnar encoding. Uses blocking I/O and is not thread-safe.
+// Decides whether to group records by service. They are grouped if a topic has several services, if
+// multi-line records would prevent columnar encoding, or if there is enough text for templates,
+// because only grouped files have summaries. Uses blocking I/O and is not thread-safe.
 #pragma once
 
 #include <map>
@@ -26,6 +27,8 @@ class service_census {
   // These two methods look for multi-line records and fields. REQUIRES: a verified block header.
   void add_lines(const batch& records);
   void add_encoded_lines(const std::string& topic, std::string_view block_bytes);
+  // add_lines() and add_segment() call this themselves.
+  void add_text_size(std::uint64_t bytes);
   void add_segment(const store_segment& segment);
 
   // Returns true if the records should be grouped by service, in which case the data format of
@@ -36,6 +39,7 @@ class service_census {
   const stream_labels* labels_;
   column_maker* maker_;
   bool sorts_ = false;
+  std::uint64_t text_bytes_ = 0;
   std::map<std::string, std::string> first_services_;  // The first service seen in each topic.
   std::string topic_;                          // The topic of the most recently added stream.
   std::unordered_set<std::uint64_t> streams_;  // The streams seen since `topic_` last changed.

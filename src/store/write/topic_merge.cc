@@ -98,10 +98,9 @@ result<> topic_merge::take_next() {
   if (target_->listed != nullptr) {
     rest = without_erased(block.records, *target_->listed, &counts_->erased);
   }
-  if (may_copy && !rest) {
-    TRY_LET(const bool copied, copy(at, block));
-    if (copied) return {};
-  }
+  TRY_LET(const bool copied, may_copy && !rest ? copy(at, block) : result<bool>(false));
+  if (target_->indexes != nullptr) target_->indexes->pass_block(*at.segment);
+  if (copied) return {};
   activate(at, rest ? std::move(*rest) : std::move(block.records), 0);
   return {};
 }
@@ -140,6 +139,7 @@ result<bool> topic_merge::copy(const topic_block& at, decoded_block& l) {
     const std::string values = texts->find_values(at.block->offset);
     if (!values.empty()) set_values(l.encoded, values);
   }
+  if (target_->indexes != nullptr) l.indexes = target_->indexes->take(*at.segment, at.number());
   piece_writer& to = writer(l.records.min());
   return to.copy_block(l, target_->where,
                        to.sorting() && to.sorting()->is_ripe(at.segment->footer));

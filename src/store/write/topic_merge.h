@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "oklog/record/batch.h"
+#include "store/write/input_indexes.h"
 #include "store/write/piece_writer.h"
 
 namespace oklog {
@@ -65,9 +66,10 @@ struct topic_block {
   const store_segment* segment;
   const store_block* block;
 
-  block_ref ref() const {
-    return segment->block(static_cast<std::size_t>(block - segment->footer.blocks.data()));
+  std::size_t number() const {
+    return static_cast<std::size_t>(block - segment->footer.blocks.data());
   }
+  block_ref ref() const { return segment->block(number()); }
   std::string name() const {
     return segment->name + ": block at offset " + std::to_string(block->offset);
   }
@@ -87,6 +89,7 @@ struct merge_target {
   piece_writer* main;
   piece_writer* tail;
   const erased_records* listed = nullptr;  // these are left out (rule E6)
+  input_indexes* indexes = nullptr;        // If null, copied blocks are indexed again.
   // If the blocks that overlap at one id take more memory, each is decoded several times, and only
   // a part of it is kept.
   std::uint64_t decoded_bytes_max = std::uint64_t{192} * 1024 * 1024;

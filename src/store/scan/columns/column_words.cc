@@ -46,7 +46,7 @@ result<> mark_word(columnar_block& block, const word_finder& word, std::span<lin
 
 // Decides the unknown lines of `out` on the templates, unless it is faster to rebuild them.
 result<> apply_regex(columnar_block& block, const lazy_automaton& regex, std::size_t regex_lines,
-                     word_verdicts& out) {
+                     judged_lines& out) {
   const std::size_t few_lines = out.verdicts.size() / 4;
   if (regex_lines <= few_lines || count_verdicts(out.verdicts, line_verdict::unknown) <= few_lines)
     return {};
@@ -55,7 +55,6 @@ result<> apply_regex(columnar_block& block, const lazy_automaton& regex, std::si
   std::vector<line_verdict> found(out.verdicts.size());
   TRY(load_verdicts(block, regex.key(), found, [&](columns::reader& reader) -> result<std::string> {
     TRY(decide_on_templates(reader, *automaton, found));
-    regex.note_block(count_verdicts(found, line_verdict::unknown) <= few_lines);
     return std::string(reinterpret_cast<const char*>(found.data()), found.size());
   }));
   change_verdicts(out.verdicts, found.data(), [](auto own, auto decided) {
