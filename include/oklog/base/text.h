@@ -28,11 +28,18 @@ constexpr bool all_digits(std::string_view text) {
 inline constexpr std::string_view space_or_tab = " \t";
 inline constexpr std::string_view whitespace = " \t\r\n";
 
+// These avoid find_first_not_of(), which calls memchr() for every byte that it tests.
 constexpr std::string_view trim_left(std::string_view text, std::string_view chars = whitespace) {
-  return text.substr(std::min(text.find_first_not_of(chars), text.size()));
+  while (!text.empty() && std::count(chars.begin(), chars.end(), text.front()) > 0) {
+    text.remove_prefix(1);
+  }
+  return text;
 }
 constexpr std::string_view trim_right(std::string_view text, std::string_view chars = whitespace) {
-  return text.substr(0, text.find_last_not_of(chars) + 1);
+  while (!text.empty() && std::count(chars.begin(), chars.end(), text.back()) > 0) {
+    text.remove_suffix(1);
+  }
+  return text;
 }
 constexpr std::string_view trim(std::string_view text, std::string_view chars = whitespace) {
   return trim_right(trim_left(text, chars), chars);

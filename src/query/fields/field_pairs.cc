@@ -3,6 +3,7 @@
 #include <array>
 
 #include "oklog/base/text.h"
+#include "query/fields/byte_class.h"
 #include "query/fields/field_time.h"
 #include "query/fields/security_event.h"
 #include "query/fields/spaced_number.h"
@@ -10,7 +11,8 @@
 namespace oklog {
 namespace {
 
-constexpr std::string_view key_follows = ",;|([{";
+constexpr byte_class key_follows(",;|([{");
+constexpr byte_class opening_brackets("([{");
 constexpr std::string_view closing_quote_precedes = ",;|)]}>.:";
 
 // The Linux audit log writes the byte 0x1D before the names that it has resolved.
@@ -39,9 +41,8 @@ bool means_other(std::string_view text, std::size_t equals) {
 
 std::string_view without_closing(std::string_view value) {
   if (value.empty() || is_alphanumeric(value.back())) return value;
-  const bool opens = value.find_first_of("([{") != value.npos;
-  const std::size_t last = value.find_last_not_of(opens ? ",;" : ",;)]}");
-  return value.substr(0, last == value.npos ? 0 : last + 1);
+  const bool opens = opening_brackets.find(value) != value.npos;
+  return trim_right(value, opens ? ",;" : ",;)]}");
 }
 
 }  // namespace
@@ -61,7 +62,7 @@ std::size_t field_pairs::key_before(std::size_t equals, std::size_t from) const 
   while (begin > from && is_key_byte(text_[begin - 1])) has_colon |= text_[--begin] == ':';
   if (begin == equals || means_other(text_, equals)) return text_.npos;
   const char before = begin > 0 ? text_[begin - 1] : ' ';
-  if (!is_pair_space(before) && key_follows.find(before) == key_follows.npos) return text_.npos;
+  if (!is_pair_space(before) && !key_follows.has(before)) return text_.npos;
   const std::string_view key = text_.substr(begin, equals - begin);
   const bool address = key.front() == '/' || (has_colon && key.find("://") != key.npos);
   return address ? text_.npos : begin;
@@ -90,8 +91,7 @@ std::size_t field_pairs::word_end(std::size_t begin) const {
     if (text_[end] != '=') continue;
     const std::size_t key = key_before(end, begin);
     if (key == text_.npos || key == begin) continue;
-    in_brackets =
-        in_brackets || text_.substr(looked, key - looked).find_first_of("([{") != text_.npos;
+    in_brackets = in_brackets || opening_brackets.find(text_.substr(0, key), looked) != text_.npos;
     looked = key;
     if (!in_brackets || text_[key - 1] == '|') return key - 1;
   }

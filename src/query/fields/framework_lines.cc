@@ -6,6 +6,7 @@
 
 #include "oklog/base/text.h"
 #include "oklog/query/reading/earlier_rules.h"
+#include "query/fields/byte_class.h"
 #include "query/fields/quantity.h"
 
 namespace oklog {
@@ -78,8 +79,9 @@ bool is_duration_word(std::string_view word) {
 }
 
 std::string_view take_first_word(std::string_view& text) {
+  static constexpr byte_class gaps(whitespace);
   text = trim_left(text, " ");
-  const std::string_view word = text.substr(0, text.find_first_of(" \t\r\n"));
+  const std::string_view word = text.substr(0, gaps.find(text));
   text.remove_prefix(word.size());
   return word;
 }
@@ -163,7 +165,8 @@ std::optional<found_request> request_with_target(std::string_view text, std::siz
   if (!request.before.empty() && is_alphanumeric(request.before.back())) return std::nullopt;
 
   const auto take_part = [&text] {
-    const std::string_view part = text.substr(0, text.find_first_of(" \"\t\r\n"));
+    static constexpr byte_class ends(" \"\t\r\n");
+    const std::string_view part = text.substr(0, ends.find(text));
     text.remove_prefix(part.size());
     return part;
   };

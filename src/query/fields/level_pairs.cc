@@ -9,6 +9,7 @@
 #include "oklog/query/field_pairs.h"
 #include "oklog/query/otlp_severity.h"
 #include "oklog/query/reading/earlier_rules.h"
+#include "query/fields/byte_class.h"
 #include "query/fields/field_time.h"
 #include "query/fields/level_head.h"
 
@@ -111,9 +112,10 @@ class level_pair_reader {
   }
 
   void count_words(std::string_view text) {
+    static constexpr byte_class gaps(" \t\n|");
     std::string_view before;
     while (found_.words < message_words_min && !text.empty()) {
-      const std::string_view word = text.substr(0, text.find_first_of(" \t\n|"));
+      const std::string_view word = text.substr(0, gaps.find(text));
       text.remove_prefix(std::min(word.size() + 1, text.size()));
       if (word.empty()) continue;
       const bool is_zone = word.size() <= 4 && word.back() <= 'Z' && has_clock(before);

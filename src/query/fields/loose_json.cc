@@ -5,6 +5,7 @@
 
 #include "oklog/base/text.h"
 #include "oklog/query/json_object.h"
+#include "query/fields/byte_class.h"
 #include "query/fields/field_number.h"
 
 namespace oklog {
@@ -14,7 +15,7 @@ constexpr int mended_depth_max = 32;
 constexpr std::size_t mended_bytes_reserved = 1000;
 
 bool begins_with_one_of(std::string_view text, std::string_view bytes) {
-  return !text.empty() && bytes.find(text.front()) != bytes.npos;
+  return !text.empty() && std::count(bytes.begin(), bytes.end(), text.front()) > 0;
 }
 
 // Returns true if `rest` can follow a value in an object or array that ends with `closing`.
@@ -91,10 +92,10 @@ class json_mender {
   }
 
   bool take_bare(char closing) {
-    constexpr std::string_view stops = ",\"{}]";
-    std::size_t end = rest_.find_first_of(stops);
+    static constexpr byte_class stops(",\"{}]");
+    std::size_t end = stops.find(rest_);
     while (end != rest_.npos && !follows_json_value(rest_.substr(end), closing)) {
-      end = rest_[end] == ',' ? rest_.find_first_of(stops, end + 1) : rest_.npos;
+      end = rest_[end] == ',' ? stops.find(rest_, end + 1) : rest_.npos;
     }
     if (end == rest_.npos) return false;
     const std::string_view word = trim_right(rest_.substr(0, end));
