@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 #include <sstream>
 
+#include "columns/free_text.h"
 #include "features/loki/logql/engine/engine_question.h"
 #include "features/loki/logql/metrics/metric_plan.h"
 #include "features/loki/logql/stages/lowering.h"
@@ -14,6 +15,7 @@
 #include "oklog/query/sought_shapes.h"
 #include "oklog/store/scan_plan.h"
 #include "oklog/store/time_parts.h"
+#include "query/random_regexes.h"
 #include "store/line_census.h"
 #include "store/varied_store.h"
 
@@ -110,6 +112,7 @@ std::vector<parameters> trial_filters() {
       {{"q", "DECLINED"}, {"i", "1"}},
       {{"q", "GET"}, {"invert", "1"}},
       {{"q", "50[0-9]"}, {"regex", "1"}},
+      {{"q", R"([1-4]\d\d\b.*[a-f]{2}\W)"}, {"regex", "1"}},
       {{"search", "refreshed app=a1"}},
       {{"search", "status=418 OR level=error"}},
       {{"absent", "140"}},
@@ -639,6 +642,97 @@ TEST_CASE("shortcuts: template blocks get the shortcuts of text blocks, with the
     INFO(name(s) << " must succeed at least once");
     if (!unused.has(s)) CHECK(all_runs.count_of(s) > 0);
   }
+}
+
+namespace {
+
+// Writes a file with one template block for each text.
+opened_store store_of_templates(sim::disk& disk, const std::vector<std::string>& texts) {
+  std::vector<batch> blocks;
+  std::uint64_t n = 0;
+  for (std::string_view text : texts) {
+    pod_layouts::pod_lines lines;
+    for (; !text.empty(); ++n) {
+      lines.push_back(
+          {"web", ulid::make(test::first_ms + n, 1, n), std::string(take_until(text, '\n'))});
+    }
+    blocks.push_back(pod_layouts::batch_of_lines(lines));
+  }
+  REQUIRE(disk.make_dirs("/s"));
+  stream_labels labels;
+  labels.add(1, std::make_shared<const label_set>(std::vector<label>{{"app", "shop"}}));
+  return {{std::make_shared<const store_segment>(service_files::write(
+              disk, "/s", blocks, labels, service_files::encoding::templates))},
+          {}};
+}
+
+// Returns the parameters of a query that uses the expressions in one of the possible ways.
+parameters regex_parameters(prng& random, const std::string& first, const std::string& second) {
+  parameters params{{"q", first}, {"regex", "1"}};
+  const std::uint64_t way = random.below(8);
+  if (way == 0) params.emplace_back("invert", "1");
+  if (way == 1) params.emplace_back("q", second);
+  if (way == 2) params.emplace_back("and", second);
+  if (way == 3) params.emplace_back("not", second);
+  if (way == 4) params.emplace_back("where", "level!=warn");
+  if (way == 5 && first.find('/') == first.npos) params = {{"search", "-/" + first + "/ OR idle"}};
+  if (random.chance(1, 4)) params.emplace_back("i", "1");
+  return params;
+}
+
+}  // namespace
+
+TEST_CASE("K65: deciding regular expressions on templates changes no result", "[store]") {
+  prng random(Catch::rngSeed());
+  test::line_maker maker(Catch::rngSeed());
+  std::string awkward;
+  for (int i = 0; i < 100; ++i)
+    awkward += maker.fill(i % 3 == 0 ? "%T %L user %Q took %fms\r\n" : "%T %L got %W from %i\n");
+  const std::vector<std::string> texts{test::free_text(random.below(1000), 15'000), awkward};
+  sim::disk disk;
+  const opened_store data = store_of_templates(disk, texts);
+  const std::vector<trial> kinds{{trial_kind::lines, {}},
+                                 {trial_kind::lines, {{"limit", "7"}, {"order", "desc"}}},
+                                 {trial_kind::counts, {}},
+                                 {trial_kind::counts, {{"by", "level"}}},
+                                 {trial_kind::patterns, {}}};
+  query_profile all_runs;
+  for (int round = 0; round < 150; ++round) {
+    const auto lines = split(texts[random.below(2)], '\n');
+    const auto regex = [&] {
+      return "(?:" + test::regex_resembling(random, test::random_item(random, lines)) + ")";
+    };
+    trial asked = kinds[random.below(kinds.size())];
+    const std::string first = regex();
+    for (const auto& param : regex_parameters(random, first, regex()))
+      asked.params.push_back(param);
+    INFO(describe_trial(asked));
+    const trial_query prepared(asked, nullptr);
+    const trial_outcome got = prepared.run(data, {});
+    REQUIRE(got.text == prepared.run(data, shortcut_set::all()).text);
+    all_runs.add(got.stats.profile);
+  }
+  CHECK(all_runs.count_of(shortcut::template_regex) > 100);
+}
+
+TEST_CASE("shortcuts: a regular expression is counted on templates, unless they decide too little",
+          "[store]") {
+  std::string text;
+  for (int i = 0; i < 100; ++i)
+    text += "caf\u00e9 " + std::to_string(i) + (i % 4 == 0 ? " at 10.0.0.1\n" : " closed\n");
+  sim::disk disk;
+  const opened_store data = store_of_templates(disk, std::vector(6, text));
+  const auto count = [&](const char* regex) {
+    const trial asked{trial_kind::counts, {{"q", regex}, {"regex", "1"}}};
+    return trial_query(asked, nullptr).run(data, {}).stats;
+  };
+  const query_stats decided = count(R"(\d+\.\d+\.\d+\.\d+)");
+  CHECK(decided.records_matched == 150);
+  CHECK(decided.profile.count_of(shortcut::template_regex) == 6);
+  CHECK(decided.text_bytes == 0);
+  const query_stats undecided = count(R"(^\w+.\s\d\s)");
+  CHECK(undecided.records_matched == 60);
+  CHECK(undecided.profile.count_of(shortcut::template_regex) == 2);
 }
 
 TEST_CASE("shortcuts: words and levels select the lines of a template block without its whole text",
