@@ -198,7 +198,7 @@ class field_reader {
   field_survey survey(std::string_view text);
   field_survey survey_wrapped(const wrapped_line& wrapped);
   // Call these two after survey(). find_surveyed() skips embedded lines and keeps the survey valid.
-  // Use it for `level` only if surveyed_level() has found none.
+  // Use it for `level` only if surveyed_level() has found none, or else directly after level().
   field_values find_surveyed(std::string_view name);
   line_level surveyed_level(std::string_view text);
 

@@ -1,5 +1,6 @@
 #include "oklog/store/scan_plan.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "oklog/query/search_filter.h"
@@ -16,6 +17,16 @@ bool query_has_regex(const query& q) {
     if (search->formula(test).has_regex()) return true;
   }
   return q.match->formula().has_regex();
+}
+
+// REQUIRES: the query counts groups.
+bool count_needs_levels(const scan_plan& plan) {
+  const where_clause& where = plan.q.where;
+  for (std::size_t i = 0; i < where.size(); ++i) {
+    if (where[i].name().is_level()) return true;
+  }
+  const auto& fields = plan.empty.fields();
+  return fields != nullptr && std::ranges::any_of(fields->asked(), &field_name::is_level);
 }
 
 // Returns the shortcuts that suit the query, apart from the access paths.
@@ -42,6 +53,8 @@ shortcut_set suitable_shortcuts(const scan_plan& plan) {
       {shortcut::required_words, q.match->everything() && q.where.asks_text()},
       {shortcut::whole_ids, !q.match->everything() || q.where.asks_text()},
       {shortcut::template_regex, query_has_regex(q)},
+      {shortcut::template_fields,
+       (counts_groups && count_needs_levels(plan)) || plan.accepts(batch_kind::samples)},
       {shortcut::table_from_rows, plan.accepts(batch_kind::shaped_lines)},
       {shortcut::template_patterns, needs_patterns},
       {shortcut::overlap_check, plan.counting},

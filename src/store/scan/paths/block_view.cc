@@ -205,17 +205,16 @@ result<bool> block_view::read_levels(std::vector<line_level>& out) {
   file_texts* const cache = ref().file->texts.get();
   if (const auto cached = cache != nullptr ? cache->find_levels(ref().offset) : nullptr) {
     ++stats.blocks_cached;
-    unpack_levels(cached->text, out);
-    return false;
+    return unpack_levels(cached->text, out);
   }
   TRY(text());
   TRY_LET(const batch all, records());
-  const bool uses_templates = plan.allows(shortcut::template_fields);
+  const bool uses_templates = plan.uses(shortcut::template_fields);
   if (uses_templates) stats.profile.note(shortcut::template_fields, 1);
   std::string packed = pack_levels(all, uses_templates);
-  unpack_levels(packed, out);
+  const bool complete = unpack_levels(packed, out);
   if (cache != nullptr) cache->keep_levels(ref().offset, std::move(packed));
-  return false;
+  return complete;
 }
 
 record_packer& block_view::packer() {

@@ -54,7 +54,9 @@ class count_streams final : public access_path {
     if (needed == needs::text) return decline(decline_reason::needs_text);
     levels_.clear();
     if (needed == needs::levels) {
-      if (!view.ref().streams) return decline(decline_reason::needs_text);
+      if (!view.ref().streams && !is_worth_computing_levels(view)) {
+        return decline(decline_reason::needs_text);
+      }
       TRY_LET(const bool in_columns, view.has_field_columns());
       if (in_columns) return decline(decline_reason::needs_text);
       TRY_LET(const bool complete, view.read_levels(levels_));
@@ -67,6 +69,12 @@ class count_streams final : public access_path {
 
  private:
   enum class needs : std::uint8_t { streams, levels, text };
+
+  // Returns true if the block may have templates, and a scan would parse all of its lines anyway.
+  bool is_worth_computing_levels(const block_view& view) const {
+    return view.ref().columnar && view.plan.uses(shortcut::template_fields) &&
+           view.is_wanted_whole() && std::ranges::count(runs_->choice.runs, false) == 0;
+  }
 
   needs needs_of_block(const block_ref& ref) {
     const auto& [ids, choice] = *runs_;

@@ -21,6 +21,15 @@ std::string levels_as_half_bytes(std::span<const line_level> levels) {
   return packed;
 }
 
+void read_half_bytes(std::string_view packed, std::vector<line_level>& out) {
+  out.resize(packed.size() * 2);
+  for (std::size_t i = 0; i < packed.size(); ++i) {
+    const auto both = static_cast<unsigned char>(packed[i]);
+    out[2 * i] = static_cast<line_level>(both & 15);
+    out[2 * i + 1] = static_cast<line_level>(both >> 4);
+  }
+}
+
 }  // namespace
 
 result<> read_levels(columns::reader& block, std::vector<line_level>& out) {
@@ -67,7 +76,7 @@ result<std::optional<bool>> read_stored_levels(std::string_view head, std::uint3
   if (!has_valid_line_levels(version)) return std::optional<bool>();
   const std::size_t bytes = (std::size_t{records} + 1) / 2;
   TRY_LET(const std::string packed, unpack(in.take(in.left()), bytes));
-  unpack_levels(packed, out);
+  read_half_bytes(packed, out);
   if (packed.size() != bytes || std::ranges::max(out) > line_level::fatal)
     return fail(errc::corruption, "the block's log levels do not match its lines");
   const bool may_be_outdated = !is_valid_for("level", version) && !records_are_lines(head);
@@ -81,26 +90,30 @@ std::string pack_levels(const batch& records, bool uses_templates) {
   thread_local field_reader reader;
   std::vector<line_level> levels;
   levels.reserve(records.records());
-  if (!uses_templates) {
-    records.for_each([&](const record_view& r) { levels.push_back(reader.level(r.text)); });
-    return levels_as_half_bytes(levels);
+  bool complete = true;
+  const auto parse = [&complete](std::string_view text) {
+    const line_level level = reader.level(text);
+    if (level == line_level::none && complete) {
+      complete = reader.find_surveyed("level").there == truth::no;
+    }
+    return level;
+  };
+  if (uses_templates) {
+    line_templates templates;
+    std::vector<line_level> group_levels;
+    for (const auto& [text, group] : templates.group(records)) {
+      if (group == group_levels.size()) group_levels.push_back(parse(text));
+      levels.push_back(group == grouped_line::no_group ? parse(text) : group_levels[group]);
+    }
+  } else {
+    records.for_each([&](const record_view& r) { levels.push_back(parse(r.text)); });
   }
-  line_templates templates;
-  std::vector<line_level> group_levels;
-  for (const auto& [text, group] : templates.group(records)) {
-    if (group == group_levels.size()) group_levels.push_back(reader.level(text));
-    levels.push_back(group == grouped_line::no_group ? reader.level(text) : group_levels[group]);
-  }
-  return levels_as_half_bytes(levels);
+  return levels_as_half_bytes(levels) + static_cast<char>(complete);
 }
 
-void unpack_levels(std::string_view packed, std::vector<line_level>& out) {
-  out.resize(packed.size() * 2);
-  for (std::size_t i = 0; i < packed.size(); ++i) {
-    const auto both = static_cast<unsigned char>(packed[i]);
-    out[2 * i] = static_cast<line_level>(both & 15);
-    out[2 * i + 1] = static_cast<line_level>(both >> 4);
-  }
+bool unpack_levels(std::string_view packed, std::vector<line_level>& out) {
+  read_half_bytes(packed.substr(0, packed.size() - 1), out);
+  return packed.back() != 0;
 }
 
 }  // namespace oklog

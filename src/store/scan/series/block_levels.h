@@ -26,9 +26,10 @@ void store_levels(encoded_block& block, std::span<const line_level> levels, bool
 result<std::optional<bool>> read_stored_levels(std::string_view head, std::uint32_t records,
                                                std::vector<line_level>& out);
 
-// Parses the records, or with `uses_templates` only one of each template. A level takes half a
-// byte.
+// Computes levels for the cache. With `uses_templates`, it parses only one line of each template.
+// Each record's level takes half a byte, and a last byte holds the `complete` flag.
 std::string pack_levels(const batch& records, bool uses_templates);
-void unpack_levels(std::string_view packed, std::vector<line_level>& out);
+// Returns the `complete` flag. REQUIRES: `packed` is a result of pack_levels().
+bool unpack_levels(std::string_view packed, std::vector<line_level>& out);
 
 }  // namespace oklog
