@@ -3,6 +3,7 @@
 #include "oklog/base/ascii.h"
 #include "oklog/segment/describe.h"
 #include "oklog/segment/filter_reader.h"
+#include "segment/gram_hash.h"
 #include "segment/samples.h"
 
 using namespace oklog;
@@ -127,6 +128,33 @@ TEST_CASE("filter: every piece of a block is found, whatever bytes", "[segment]"
     }
   }
   CHECK(removed > 100'000);
+}
+
+TEST_CASE("filter: skipping repeated text sets exactly the bits of all grams", "[segment]") {
+  constexpr unsigned log2_bits = 20;
+  prng random(Catch::rngSeed());
+  for (int round = 0; round < 300; ++round) {
+    std::string text;
+    const std::string_view letters = "aAzZ@[`{\n\xc1";
+    for (const std::size_t size = random.below(round < 100 ? 40 : 6000); text.size() < size;) {
+      if (random.chance(1, 4) && !text.empty()) {
+        text += text.substr(random.below(text.size()), random.below(70));
+      } else if (random.chance(1, 40)) {
+        for (auto n = random.below(400); n > 0; --n) text += static_cast<char>(random.below(256));
+      } else {
+        text.append(random.chance(1, 9) ? 20 : 1, letters[random.below(letters.size())]);
+      }
+    }
+    std::vector<std::uint64_t> expected((std::size_t{1} << log2_bits) / 64);
+    const std::string folded = fold_ascii(text) + std::string(8, '\n');
+    for (std::size_t at = 0; at < text.size(); ++at) {
+      if (folded.find('\n', at) < at + gram_bytes) continue;
+      const std::uint64_t bit = gram_hash(folded.data() + at) % (1U << log2_bits);
+      expected[bit / 64] |= std::uint64_t{1} << bit % 64;
+    }
+    INFO("round " << round);
+    REQUIRE((filter_of_size(text, log2_bits).words == expected));
+  }
 }
 
 TEST_CASE("filter: blocks that lack a text are passed over", "[segment]") {

@@ -617,7 +617,6 @@ TEST_CASE("shortcuts: every shortcut is used, and none changes the result of any
   for (std::size_t i = 0; i < shortcut_count; ++i) {
     const auto s = static_cast<shortcut>(i);
     INFO(name(s) << " must succeed at least once");
-    if (s == shortcut::template_patterns) continue;  // The next test has template blocks.
     // Only merges reuse indexes, which block_building_test.cc compares with new ones.
     if (!distributed.has(s) && s != shortcut::reuse_indexes) CHECK(all_runs.count_of(s) > 0);
   }
