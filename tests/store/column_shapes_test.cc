@@ -108,7 +108,7 @@ TEST_CASE("patterns: a line's cached pattern is the same as the pattern computed
           "[store]") {
   test::line_maker maker(56);
   shape_memo memo;
-  std::vector<std::pair<std::string, std::uint32_t>> numbered;
+  batch records;
   for (int round = 0; round < 1000; ++round) {
     std::vector<std::string> lines{maker.line(test::line_style::hostile)};
     for (const char* const form :
@@ -117,8 +117,11 @@ TEST_CASE("patterns: a line's cached pattern is the same as the pattern computed
           R"(%i - - [%A +0000] "GET /a HTTP/1.1" %c %b "-" "x")"}) {
       lines.push_back(maker.fill(form));
     }
-    for (const std::string& line : lines) numbered.emplace_back(line, memo.number_of(line));
+    for (const std::string& line : lines) records.add({ulid_min, "web", line});
   }
+  const std::vector<std::uint32_t> numbers = memo.numbers_of(records);
   const std::vector<line_shape> shapes = memo.shapes();
-  for (const auto& [line, number] : numbered) REQUIRE(shapes[number].text == shape_of(line));
+  auto number = numbers.begin();
+  records.for_each(
+      [&](const record_view& r) { REQUIRE(shapes[*number++].text == shape_of(r.text)); });
 }

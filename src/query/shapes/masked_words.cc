@@ -21,9 +21,9 @@ struct maskable_bits {
   std::uint64_t letters = 0;
 };
 
-maskable_bits maskable_bits_at(const char* at, masked_letters which) {
-  const char fold = which == masked_letters::lower_case ? 0 : 0x20;
-  const char hyphen = which == masked_letters::lower_case ? 'a' : '-';
+maskable_bits maskable_bits_at(const char* at) {
+  constexpr char fold = 0x20;
+  constexpr char hyphen = '-';
   maskable_bits bits;
 #ifdef __SSE2__
   for (std::size_t i = 0; i < mask_step; i += 16) {
@@ -82,14 +82,14 @@ std::size_t maskable_size(std::string_view text) {
   return space == text.npos ? 0 : space;
 }
 
-std::string_view mask_words(std::string_view text, masked_letters which, std::string& buffer) {
+std::string_view mask_words(std::string_view text, std::string& buffer) {
   const std::size_t half = text.size() + 2 * mask_step;
   if (buffer.size() < 2 * half) buffer.resize(2 * half);
   char* const padded = buffer.data() + half;
   std::memset(padded + text.copy(padded, text.size()), 0, mask_step);
   char* out = buffer.data();
   for (std::size_t at = 0; at < text.size();) {
-    const maskable_bits bits = maskable_bits_at(padded + at, which);
+    const maskable_bits bits = maskable_bits_at(padded + at);
     const std::uint64_t gaps = ~(bits.digits | bits.letters);
     // A run that crosses the end of this step is left for the next step.
     const std::size_t whole = gaps == 0 ? mask_step : std::bit_width(gaps);

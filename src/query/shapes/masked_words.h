@@ -2,7 +2,6 @@
 // masked text has the same pattern, so it serves as the key of a cache.
 #pragma once
 
-#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -12,11 +11,8 @@ namespace oklog {
 // prefix is the whole text, or a space or line feed follows it.
 std::size_t maskable_size(std::string_view text);
 
-// Capitals can name a level, as in klog's "E0312", but do not affect how a word is masked.
-enum class masked_letters : std::uint8_t { lower_case, all_and_hyphens };
-
-// Replaces runs of ASCII letters and digits with "0" if they contain a digit. The result points
-// into `buffer`.
-std::string_view mask_words(std::string_view text, masked_letters which, std::string& buffer);
+// Replaces runs of ASCII letters, digits and hyphens with "0" if they contain a digit. The result
+// points into `buffer`.
+std::string_view mask_words(std::string_view text, std::string& buffer);
 
 }  // namespace oklog

@@ -124,7 +124,7 @@ void shape_writer::add_cached(std::string_view text) {
   };
   thread_local masked_shapes cache;
   if (cache.keys.bytes() + cache.states.bytes() > masked_shapes_bytes_max) cache = {};
-  const std::string_view masked = mask_words(text, masked_letters::all_and_hyphens, cache.buffer);
+  const std::string_view masked = mask_words(text, cache.buffer);
   save(cache.entry.assign(masked));
   const std::uint32_t number = cache.keys.add(cache.entry);
   if (number == cache.states.size()) {

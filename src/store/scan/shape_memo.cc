@@ -3,50 +3,51 @@
 #include <algorithm>
 
 #include "oklog/base/text.h"
-#include "query/shapes/masked_words.h"
+#include "oklog/query/line_templates.h"
+#include "store/scan/columns/template_groups.h"
 
 namespace oklog {
+namespace {
 
-std::uint32_t shape_memo::number_of(std::string_view line) {
-  constexpr std::size_t outlined_bytes_max = 1024;
-  if (line.size() > outlined_bytes_max || line.starts_with('{')) return shape_afresh(line);
-  const std::uint32_t outline =
-      outlines_.add(mask_words(line, masked_letters::lower_case, outline_));
-  if (outline == of_outline_.size()) {
-    const std::uint32_t number = shape_afresh(line);
-    of_outline_.push_back(stands_for_others(line, number) ? std::optional(number) : std::nullopt);
-    return number;
+// Returns true if every line in the group of `line` has the pattern and level `shape`.
+bool stands_for_group(std::string_view line, const line_shape& shape) {
+  // An ID that begins with a letter can be a part of an exception's name, which is not masked.
+  const auto has = [line](std::string_view part) { return line.find(part) != line.npos; };
+  if (has("Error") || has(".error") || has("xception")) return false;
+  return std::ranges::none_of(shape.text, is_digit) && !may_differ_in_group(line, shape);
+}
+
+}  // namespace
+
+std::vector<std::uint32_t> shape_memo::numbers_of(const batch& records) {
+  line_templates templates;
+  std::vector<std::optional<std::uint32_t>> of_group;  // Empty if the group's lines may differ.
+  std::vector<std::uint32_t> numbers;
+  for (const auto& [line, group] : templates.group(records)) {
+    const bool is_known = group < of_group.size() && of_group[group];
+    const std::uint32_t number =
+        numbers.emplace_back(is_known ? *of_group[group] : shape_afresh(line));
+    if (group != of_group.size()) continue;
+    of_group.push_back(stands_for_group(line, shape_of(number)) ? std::optional(number)
+                                                                : std::nullopt);
   }
-  const std::optional<std::uint32_t> known = of_outline_[outline];
-  const bool holds = known && (levels_[*known] != line_level::none ||
-                               reader_.implied_level(line) == line_level::none);
-  return holds ? *known : shape_afresh(line);
+  return numbers;
 }
 
 std::uint32_t shape_memo::shape_afresh(std::string_view line) {
   const line_shape shape = reader_.shape(line);
   // Lines with the same pattern can have different levels, so the key includes the level.
-  const std::uint32_t number =
-      shapes_.add(std::string(shape.text) + static_cast<char>(shape.level));
-  if (number == levels_.size()) levels_.push_back(shape.level);
-  return number;
+  return shapes_.add(std::string(shape.text) + static_cast<char>(shape.level));
 }
 
-// Returns false if the line's numbers may matter: as a status, level, priority, escape or error.
-bool shape_memo::stands_for_others(std::string_view line, std::uint32_t number) {
-  const auto has = [line](std::string_view part) { return line.find(part) != line.npos; };
-  if (line.starts_with('<') || has("{") || has("\\") || has("\x1b") || has("\n")) return false;
-  if (has("%") && levels_[number] != line_level::none) return false;  // As in "%LINK-3-UPDOWN".
-  if (has("msg=") || has("message=") || std::ranges::any_of(shapes_[number], is_digit))
-    return false;
-  return levels_[number] != line_level::error || reader_.stated_level(line) == line_level::error;
+line_shape shape_memo::shape_of(std::uint32_t number) const {
+  const std::string_view key = shapes_[number];
+  return {key.substr(0, key.size() - 1), static_cast<line_level>(key.back())};
 }
 
 std::vector<line_shape> shape_memo::shapes() const {
-  std::vector<line_shape> all(levels_.size());
-  for (std::uint32_t i = 0; i < all.size(); ++i) {
-    all[i] = {shapes_[i].substr(0, shapes_[i].size() - 1), levels_[i]};
-  }
+  std::vector<line_shape> all(shapes_.size());
+  for (std::uint32_t i = 0; i < all.size(); ++i) all[i] = shape_of(i);
   return all;
 }
 

@@ -1,5 +1,5 @@
-// Numbers the patterns of many lines. Plain-text lines that differ only in numbers and IDs have
-// their pattern computed once.
+// Numbers the patterns of many lines of text. Lines that the parsers cannot tell apart have their
+// pattern computed once (rule K64).
 #pragma once
 
 #include <string>
@@ -7,25 +7,23 @@
 
 #include "oklog/query/fields.h"
 #include "oklog/query/value_dictionary.h"
+#include "oklog/record/batch.h"
 
 namespace oklog {
 
 class shape_memo {
  public:
-  std::uint32_t number_of(std::string_view line);
-  // Returns the patterns, indexed by number. They are valid until the next call of number_of().
+  // Returns the number of each record's pattern.
+  std::vector<std::uint32_t> numbers_of(const batch& records);
+  // Returns the patterns, indexed by number. They are valid until the next call of numbers_of().
   std::vector<line_shape> shapes() const;
 
  private:
   std::uint32_t shape_afresh(std::string_view line);
-  bool stands_for_others(std::string_view line, std::uint32_t number);
+  line_shape shape_of(std::uint32_t number) const;
 
   field_reader reader_;
-  value_dictionary shapes_;
-  std::vector<line_level> levels_;  // This is indexed by pattern number.
-  value_dictionary outlines_;
-  std::vector<std::optional<std::uint32_t>> of_outline_;
-  std::string outline_;
+  value_dictionary shapes_;  // A key is a pattern followed by the level.
 };
 
 }  // namespace oklog

@@ -206,6 +206,10 @@ maybe_declined shaped_block::fill_from_rows(const row_batch& rows) {
   };
   field_reader reader;
   const bool names_services = stated_service().may_be_in(rows.text);
+  oklog::batch records;
+  for (std::size_t i = 0; i < rows.rows.size(); ++i)
+    records.add({rows.rows[i].id, runs_.ids.topics[rows.rows[i].topic], text_of(i)});
+  const std::vector<std::uint32_t> shapes = memo_.numbers_of(records);
   block_.lines.reserve(rows.rows.size());
   for (std::size_t i = 0; i < rows.rows.size(); ++i) {
     const matched_row& row = rows.rows[i];
@@ -214,7 +218,7 @@ maybe_declined shaped_block::fill_from_rows(const row_batch& rows) {
       const record_origin origin = block_.sources[source].origin;
       source = with_service(source, source_of(origin, text_of(i), reader).service);
     }
-    block_.lines.push_back({row.id, source, memo_.number_of(text_of(i))});
+    block_.lines.push_back({row.id, source, shapes[i]});
     ++totals_[row.topic].lines;
   }
   block_.shapes = memo_.shapes();
