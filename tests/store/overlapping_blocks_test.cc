@@ -348,7 +348,7 @@ TEST_CASE_METHOD(workshop,
   writer->set_by_service();
   shape_collector shapes;
   for (const batch& b : blocks_of(all, 1000)) {
-    shapes.add(b);
+    shapes.add(patterns_of_block(encode_block(b, 1), b).value());
     REQUIRE(writer->append(encode_block(b, 1), "pods", {b.records(), {}},
                            build_filter(b.text(), b.bytes())));
   }

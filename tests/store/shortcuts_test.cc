@@ -16,7 +16,9 @@
 #include "oklog/store/scan_plan.h"
 #include "oklog/store/time_parts.h"
 #include "query/random_regexes.h"
+#include "query/shapes/old_ids.h"
 #include "store/line_census.h"
+#include "store/pattern_fuzzer.h"
 #include "store/varied_store.h"
 
 namespace oklog::shortcut_trials {
@@ -489,10 +491,9 @@ struct twin_stores {
 // Checks that each shortcut handles as many template blocks as text blocks. The shortcuts for
 // columns are switched off, because they would handle some of the template blocks first.
 void compare_shortcut_use(const trial_query& asked, twin_stores& twins) {
-  const shortcut_set for_columns{shortcut::probe_columns, shortcut::aggregate_columns,
+  const shortcut_set for_columns{shortcut::probe_columns,   shortcut::aggregate_columns,
                                  shortcut::column_patterns, shortcut::table_from_columns,
-                                 shortcut::selected_rows,   shortcut::template_patterns,
-                                 shortcut::template_fields};
+                                 shortcut::selected_rows,   shortcut::template_patterns};
   const trial_outcome text = asked.run(twins.text.open(), for_columns);
   const trial_outcome templates = asked.run(twins.templates.open(), for_columns);
   CHECK(templates.text == text.text);
@@ -617,6 +618,7 @@ TEST_CASE("shortcuts: every shortcut is used, and none changes the result of any
   for (std::size_t i = 0; i < shortcut_count; ++i) {
     const auto s = static_cast<shortcut>(i);
     INFO(name(s) << " must succeed at least once");
+    if (s == shortcut::template_patterns) continue;  // The next test has template blocks.
     // Only merges reuse indexes, which block_building_test.cc compares with new ones.
     if (!distributed.has(s) && s != shortcut::reuse_indexes) CHECK(all_runs.count_of(s) > 0);
   }
@@ -636,9 +638,8 @@ TEST_CASE("shortcuts: template blocks get the shortcuts of text blocks, with the
       compare_shortcut_use(prepared, twins);
     }
   }
-  const shortcut_set unused{shortcut::store_totals,    shortcut::deferred_requests,
-                            shortcut::cached_catalogs, shortcut::copy_block,
-                            shortcut::column_patterns, shortcut::table_from_columns};
+  const shortcut_set unused{shortcut::store_totals, shortcut::deferred_requests,
+                            shortcut::cached_catalogs, shortcut::copy_block};
   for (std::size_t i = 0; i < shortcut_count; ++i) {
     const auto s = static_cast<shortcut>(i);
     INFO(name(s) << " must succeed at least once");
@@ -735,6 +736,47 @@ TEST_CASE("shortcuts: a regular expression is counted on templates, unless they 
   const query_stats undecided = count(R"(^\w+.\s\d\s)");
   CHECK(undecided.records_matched == 60);
   CHECK(undecided.profile.count_of(shortcut::template_regex) == 2);
+}
+
+TEST_CASE("K64: computing patterns once per template changes no result", "[store]") {
+  test::pattern_fuzzer fuzzer(Catch::rngSeed());
+  std::vector<std::string> texts{fuzzer.lines("job ## done service_name=shop#", 50)};
+  for (const std::string_view form : test::sensitive_forms) {
+    texts.push_back(fuzzer.lines(form, 30) + fuzzer.lines(fuzzer.mutated(form), 10));
+    texts.back() += texts.back();
+  }
+  sim::disk disk;
+  const opened_store data = store_of_templates(disk, texts);
+  const std::string line = R"(level=info msg="job done" err=1)";
+  const std::string pattern = "_pattern=" + format(id_of_shape(shape_of(line)));
+  const std::string former = "_pattern=" + ids_of_old_shape(old_shape_of(line)).front();
+  const parameters census{{"detail", "1"}};
+  for (const trial& asked :
+       std::vector<trial>{{trial_kind::patterns, {}},
+                          {trial_kind::patterns, {{"q", "e"}}},
+                          {trial_kind::patterns, {{"where", pattern}}},
+                          {trial_kind::patterns, {{"where", former}}},
+                          {trial_kind::patterns, {{"where", "level=error"}}},
+                          {trial_kind::patterns, {{std::string(format_parameter), "nginx-error"}}},
+                          {trial_kind::counts, {{"where", pattern}}},
+                          {trial_kind::census, census},
+                          {trial_kind::census, {{"detail", "2"}, {"q", "e"}}}}) {
+    INFO(describe_trial(asked));
+    const trial_query prepared(asked, nullptr);
+    const trial_outcome plain = prepared.run(data, shortcut_set::all());
+    CHECK(plain.stats.records_matched > 0);
+    CHECK((prepared.run(data, {}).text == plain.text));
+    const trial_outcome without = prepared.run(data, {shortcut::template_patterns});
+    CHECK((without.text == plain.text));
+    CHECK(without.stats.profile.count_of(shortcut::template_patterns) == 0);
+  }
+  const auto uses = [&](const trial& asked) {
+    const query_stats stats = trial_query(asked, nullptr).run(data, {}).stats;
+    return stats.profile.count_of(shortcut::template_patterns);
+  };
+  CHECK(uses({trial_kind::patterns, {}}) == texts.size());
+  // The lines of the first block name their own services, which only their text shows.
+  CHECK(uses({trial_kind::census, census}) == texts.size() - 1);
 }
 
 TEST_CASE("shortcuts: words and levels select the lines of a template block without its whole text",

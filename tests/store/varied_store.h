@@ -199,10 +199,10 @@ class varied_store {
       block_filter filter = build_filter(records.text(), block.bytes.size(), ids);
       set_digest digest;
       records.for_each([&digest](const record_view& r) { digest.add(r); });
+      patterns.add(patterns_of_block(block, records).value());
       const result<> appended = writer->append(std::move(block), records.topics().front(), digest,
                                                std::move(filter), shares_of(records));
       REQUIRE(appended);
-      patterns.add(records);
     }
     patterns.finish(*writer);
     const store_segment_writer::published file = writer->publish().value();

@@ -59,10 +59,6 @@ void shape_collector::add(const block_patterns& patterns) {
   for (const shape_row& row : patterns.rows) shapes_.add_row(row);
 }
 
-void shape_collector::add(const batch& records) {
-  if (wants_more()) add(count_block_patterns(block_shapes::encode(records), records));
-}
-
 void shape_collector::finish(store_segment_writer& writer) {
   const shape_table shapes = std::exchange(shapes_, shape_table(1, kept_shapes_max));
   if (shapes.ungrouped() > 0) return;

@@ -32,7 +32,6 @@ class shape_collector {
   bool wants_more() const { return shapes_.ungrouped() == 0; }
   // REQUIRES: the blocks are added in the order in which they are written.
   void add(const block_patterns& patterns);
-  void add(const batch& records);
   // Passes the patterns to the writer, unless there were too many, and resets the collector.
   void finish(store_segment_writer& writer);
 
