@@ -58,7 +58,7 @@ def arguments():
     parser.add_argument("names", nargs="*", help=f"the benchmarks to run: {', '.join(WORKLOADS)} FILE...")
     parser.add_argument("--build", type=pathlib.Path, required=True)
     parser.add_argument("--oklog", type=pathlib.Path, help="another binary than the build's")
-    parser.add_argument("--bytes", type=int, default=1_000_000_000)
+    parser.add_argument("--bytes", type=int, help="the amount of data (default: 1000000000, or the whole files for real)")
     parser.add_argument("--lines", help="a directory of *.log files to make the data from")
     parser.add_argument("--file", type=pathlib.Path, help="measure with this file as it is")
     parser.add_argument("--keep-digits", action="store_true", help="fresh timestamps, all else as in the lines")
@@ -67,7 +67,7 @@ def arguments():
     parser.add_argument("--cold", action="store_true", help="queries once more with the page cache dropped")
     parser.add_argument("--quick", action="store_true", help="simulations: few seeds, short ones, no 10,000 nodes")
     parser.add_argument("--before", type=pathlib.Path,
-                        help="asked, pods, changes, inputs: an older binary, measured in turn with this one")
+                        help="asked, pods, changes, inputs, real: an older binary, measured in turn with this one")
     parser.add_argument("--rows", nargs="+", choices=asked_rows.NAMES, help="asked: only these rows")
     parser.add_argument("--best-of", type=int, default=7, help="asked, grafana: runs of each question")
     parser.add_argument("--data", type=pathlib.Path, help="asked, grafana, list: where the lines are kept (BUILD/bench/data)")
@@ -87,8 +87,9 @@ def arguments():
         parser.error(f"there is no benchmark named {unknown[0]}. Choose from {', '.join(WORKLOADS)}.")
     if "real" in args.names and not args.files:
         parser.error("name at least one log file after `real`, as in `scripts/bench real app.log`.")
-    if "real" not in args.names and (args.columns or args.hours is not None):
-        parser.error("--columns and --hours apply only to the `real` benchmark.")
+    if "real" not in args.names and (args.columns or args.parts or args.hours is not None):
+        parser.error("--columns, --parts and --hours apply only to the `real` benchmark.")
+    args.real_bytes, args.bytes = args.bytes, 1_000_000_000 if args.bytes is None else args.bytes
     args.oklog = args.oklog or args.build / "cmd/oklog/oklog"
     args.victoria_logs = args.victoria_logs and args.victoria_logs.absolute()  # Otherwise, ./NAME is looked up in PATH.
     args.data = args.data or args.build / "bench/data"

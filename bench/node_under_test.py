@@ -33,13 +33,16 @@ class Node:
         self.log = open(self.dir / "log", "ab")
         self.start()
 
+    def command(self):
+        return [self.oklog, "ingeststore", "-store.path", self.dir / "store"]
+
     def start(self):
         addresses = self.dir / "addresses"
         addresses.unlink(missing_ok=True)
         self.process = subprocess.Popen(
-            [self.oklog, "ingeststore", "-api", "tcp://127.0.0.1:0", "-ingest.fast", "tcp://127.0.0.1:0",
+            [*self.command(), "-api", "tcp://127.0.0.1:0", "-ingest.fast", "tcp://127.0.0.1:0",
              "-ingest.durable", "tcp://127.0.0.1:0", "-cluster", "tcp://127.0.0.1:0", "-ingest.path", self.dir / "ingest",
-             "-store.path", self.dir / "store", "-addr.file", addresses, *self.flags], stderr=self.log)
+             "-addr.file", addresses, *self.flags], stderr=self.log)
         until = time.monotonic() + 60
         while not addresses.exists():
             if self.process.poll() is not None or time.monotonic() > until:

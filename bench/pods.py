@@ -58,7 +58,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     group.add_argument("--metadata", action="store_true", help="the pod and the trace id travel beside each line")
     group.add_argument("--traces", action="store_true", help="one plain record in 500 is a stack trace")
     group.add_argument("--nodes", type=int, nargs="+", choices=range(1, 10), default=[1, 3], help="sizes of clusters")
-    group.add_argument("--live", type=float, metavar="MB/s", help="send at this rate and ask at once, without rest or restart")
+    group.add_argument("--live", type=float, metavar="MB/s",
+                       help="send at this rate and query at once, without a wait or a restart (real: the live part's rate)")
 
 
 def time_text(seconds: float) -> str:

@@ -177,10 +177,14 @@ class Side:
 
     def post(self, node: Node, body: bytes) -> None:
         with contextlib.closing(http.client.HTTPConnection(node.at["api"], timeout=600)) as connection:
-            connection.request("POST", self.push_route, body, {"Content-Type": "application/json"})
-            answer = connection.getresponse()
-            if answer.status >= 300:
-                raise SystemExit(f"a push was refused: {answer.status} {answer.read()!r}")
+            self.post_on(connection, body)
+
+    def post_on(self, connection: http.client.HTTPConnection, body: bytes) -> None:
+        connection.request("POST", self.push_route, body, {"Content-Type": "application/json"})
+        response = connection.getresponse()
+        text = response.read()
+        if response.status >= 300:
+            raise SystemExit(f"a push was refused: {response.status} {text!r}")
 
 
 class Victoria(Side):

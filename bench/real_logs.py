@@ -2,6 +2,7 @@
 import codecs
 import collections
 import dataclasses
+import itertools
 import json
 import math
 import pathlib
@@ -33,33 +34,48 @@ class Logs:
         """Returns the whole hours that contain the lines, as Unix times in seconds."""
         return self.times[0] // HOUR_US * HOUR, (self.times[-1] // HOUR_US + 1) * HOUR
 
-    def bodies(self) -> Iterator[bytes]:
+    def size(self) -> int:
+        return sum(len(line.encode(errors="replace")) + 1 for line in self.lines)
+
+    def head(self, size: float) -> "Logs":
+        """Returns the fewest first lines that have at least `size` characters, or all lines if there are too few."""
+        ends = itertools.accumulate(len(line) + 1 for line in self.lines)
+        count = next((number for number, end in enumerate(ends, 1) if end >= size), len(self.lines))
+        return Logs(self.name, self.times[:count], self.labels[:count], self.lines[:count])
+
+    def at_rate(self, rate: float) -> "Logs":
+        """Returns the lines with the timestamps of a program that began to write `rate` characters per second at the start
+        of the previous hour."""
+        begin = (int(time.time()) // HOUR - 1) * HOUR_US
+        starts = itertools.accumulate((len(line) + 1 for line in self.lines[:-1]), initial=0)
+        return dataclasses.replace(self, times=[begin + round(start / rate * 1e6) for start in starts])
+
+    def bodies(self, body_size: float = BODY_BYTES) -> Iterator[bytes]:
         streams: dict[str, list[tuple[str, str]]] = collections.defaultdict(list)
         size = 0
         for remaining, us, labels, line in zip(reversed(range(len(self.lines))), self.times, self.labels, self.lines):
             streams[labels].append((f"{us}000", line))
-            size += len(line)
-            if size >= BODY_BYTES or not remaining:
+            size += len(line) + 1
+            if size >= body_size or not remaining:
                 yield json.dumps({"streams": [{"stream": dict(label.split("=", 1) for label in key.split(",")), "values": values}
                                               for key, values in streams.items()]}, check_circular=False).encode()
                 streams.clear()
                 size = 0
 
-    def sizes(self, scratch: pathlib.Path) -> tuple[int, int]:
-        """Returns the size of the text before and after `zstd -3`. The lines are grouped by their first label, as they
-        would be in one log file for each service."""
+    def zstd_size(self, scratch: pathlib.Path) -> int:
+        """Returns the size of the text after `zstd -3`. The lines are grouped by their first label, as they would be in one
+        log file for each service."""
         services: dict[str, list[str]] = collections.defaultdict(list)
         for labels, line in zip(self.labels, self.lines):
             services[labels.partition(",")[0]].append(line)
-        size = 0
         with scratch.open("wb") as out, subprocess.Popen(["zstd", "-3", "-c"], stdin=subprocess.PIPE, stdout=out) as zstd:
             assert zstd.stdin
             for _, lines in sorted(services.items()):
                 for at in range(0, len(lines), 2000):
-                    size += zstd.stdin.write("\n".join([*lines[at:at + 2000], ""]).encode(errors="replace"))
+                    zstd.stdin.write("\n".join([*lines[at:at + 2000], ""]).encode(errors="replace"))
         if zstd.returncode:
             raise SystemExit(f"zstd could not compress the lines into {scratch}.")
-        return size, scratch.stat().st_size
+        return scratch.stat().st_size
 
 
 def chunks_of(path: pathlib.Path) -> Iterator[bytes]:

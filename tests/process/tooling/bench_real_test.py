@@ -3,6 +3,7 @@ import gzip
 import json
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -39,14 +40,38 @@ class RealBenchmark(unittest.TestCase):
         texts = (json.dumps(line(i) + "\n\tat Main.java") for i in range(1000))
         self.write("shop.tsv", "".join(f"{i * 5_000_000}\tservice_name=s{i % 3},pod=p\t{text}\n"
                                        for i, text in enumerate(texts)).encode())
-        done = self.bench("app.log.1.gz", "db.log", "shop.tsv", "--columns", "all", "on", "--hours", "3")
+        done = self.bench("app.log.1.gz", "db.log", "shop.tsv", "--columns", "all", "on", "--hours", "3", "--live", "2")
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.assertIn("--live has no effect, because --parts does not include live", done.stdout)
         self.assertIn("| Measurement | oklog `all` | oklog `on` | oklog `all` / oklog `on` |", done.stdout)
         self.assertRegex(done.stdout, r"\*\*shop: \S+ MB, 1,000 lines, 2 hours\*\*")
         self.assertRegex(done.stdout, r"\*\*2 files: \S+ MB, 1,005 lines, 3 hours\*\*")
         self.assertIn("(`retried`, in 9.8% of lines", done.stdout)
         self.assertIn("(`expired`, in 0.2% of lines", done.stdout)
         self.assertEqual(done.stdout.count("CPU ms) |"), 2 * 7)
+
+    def test_the_other_parts_print_their_tables_and_save_their_figures(self):
+        texts = (json.dumps(line(i) + (' from "10.0.0.7"\n\tat 1.2.3' if i % 9 == 0 else "")) for i in range(5000))
+        self.write("shop.tsv", "".join(f"{i * 1_000_000}\tservice_name=s{i % 3}\t{text}\n"
+                                       for i, text in enumerate(texts)).encode())
+        has_two_cores = len(os.sched_getaffinity(0)) > 1
+        done = self.bench("shop.tsv", "--parts", "scans", "levels", "live", *["backlog"] * has_two_cores,
+                          "--bytes", "260000", "--live", "0.2", "--json", "figures.json")
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        ratios = ["oklog / ripgrep", "JSON / plain text", "one service / two services", "three nodes / one node"]
+        self.assertCountEqual(re.findall(r"(?m)^\| Measurement .*\| (.*) \|$", done.stdout),
+                              ratios + ["two cores / one core"] * has_two_cores)
+        self.assertIn("Live ingestion at 0.20 MB per second", done.stdout)
+        self.assertIn("**shop: 0.26 MB, 4,113 lines, 2 hours**", done.stdout)
+        figures = {row["workload"]: row["figure"] for row in json.loads((self.dir / "figures.json").read_text())["figures"]}
+        self.assertGreater(figures["real, shop, three nodes: Disk space for one replica (MB)"], 0)
+        if has_two_cores:
+            self.assertGreater(figures["real, shop, one core: Data files after merging (MB)"], 0)
+
+    def test_live_requests_have_the_same_size_and_evenly_spaced_timestamps(self):
+        logs = real_logs.Reader().plain([self.write("a", b"123456789\n" * 100)], None).head(600).at_rate(100)
+        self.assertEqual([us - logs.span()[0] * 1_000_000 for us in logs.times], list(range(0, 6_000_000, 100_000)))
+        self.assertEqual([len(json.loads(body)["streams"][0]["values"]) for body in logs.bodies(250)], [25, 25, 10])
 
     def test_compression_encodings_and_line_endings_are_detected(self):
         text = "één\r\n\r\ntwo\nthree"
@@ -82,6 +107,7 @@ class RealBenchmark(unittest.TestCase):
         for words, reason in [((), "at least one log file"), (("missing.log",), "does not exist"), (("empty.log",), "no lines"),
                               (("cut.gz",), "Cannot decompress"), (("bad.tsv",), "line 2 of bad.tsv"),
                               (("bad.tsv", "--hours", "2"), "requires a plain log file"),
+                              (("empty.log", "--parts", "live", "--live", "0"), "--live must be greater than 0"),
                               (("empty.log", "--victoria-logs", "./old"), "v1.26.0, which is too old")]:
             done = self.bench(*words)
             self.assertNotEqual(done.returncode, 0, words)
