@@ -24,22 +24,23 @@ inline encoded_block encode(columns::encoder& encoder, const batch& records, enc
                  : encode_block(records, block_compression_level, {});
 }
 
-// Writes each batch as one block.
-// REQUIRES: each batch has one topic and ascending IDs, the topics are in ascending order, all IDs
-// are within one hour, and `dir` exists.
+// Writes each batch as one block. Without `has_summaries`, the file is not sorted by service and
+// has no levels, like a file of oklog 0.6.0 in which each topic has one service. REQUIRES: each
+// batch has one topic and ascending IDs, the topics are in ascending order, all IDs are within one
+// hour, and `dir` exists.
 inline store_segment write(env::filesystem& fs, const std::string& dir,
                            const std::vector<batch>& blocks, const stream_labels& labels,
-                           encoding how, std::uint64_t unique = 1) {
+                           encoding how, std::uint64_t unique = 1, bool has_summaries = true) {
   auto writer = store_segment_writer::create(fs, dir, {window_of(blocks.front().min()), 0}, {"a"},
                                              format(ulid{1, unique}));
   REQUIRE(writer);
-  (*writer)->set_by_service();
+  if (has_summaries) (*writer)->set_by_service();
   (*writer)->label(labels);
   column_rules rules;
   columns::encoder encoder(rules, unique);
   for (const batch& records : blocks) {
     encoded_block block = encode(encoder, records, how);
-    const auto summary = summarize(block, records);
+    const auto summary = has_summaries ? summarize(block, records) : block_summary();
     REQUIRE(summary);
     const auto ids = block.header.columnar ? encoder.ids() : std::vector<columns::text_span>();
     block_filter filter = build_filter(records.text(), block.bytes.size(), ids);

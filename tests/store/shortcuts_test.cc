@@ -17,6 +17,7 @@
 #include "oklog/store/time_parts.h"
 #include "query/random_regexes.h"
 #include "query/shapes/old_ids.h"
+#include "store/fuzzed_variables.h"
 #include "store/line_census.h"
 #include "store/pattern_fuzzer.h"
 #include "store/varied_store.h"
@@ -28,6 +29,8 @@ using pod_layouts::opened_store;
 using pod_layouts::varied_store;
 
 constexpr std::uint64_t stored_ms = varied_store::hours * window_ms;
+// These mainly work while blocks are written. See block_building_test.cc and the tests of K63.
+constexpr shortcut_set write_shortcuts{shortcut::reuse_indexes, shortcut::template_fields};
 
 enum class trial_kind {
   lines,         // The result is formatted for a client.
@@ -619,8 +622,7 @@ TEST_CASE("shortcuts: every shortcut is used, and none changes the result of any
     const auto s = static_cast<shortcut>(i);
     INFO(name(s) << " must succeed at least once");
     if (s == shortcut::template_patterns) continue;  // The next test has template blocks.
-    // Only merges reuse indexes, which block_building_test.cc compares with new ones.
-    if (!distributed.has(s) && s != shortcut::reuse_indexes) CHECK(all_runs.count_of(s) > 0);
+    if (!distributed.has(s) && !write_shortcuts.has(s)) CHECK(all_runs.count_of(s) > 0);
   }
 }
 
@@ -643,7 +645,7 @@ TEST_CASE("shortcuts: template blocks get the shortcuts of text blocks, with the
   for (std::size_t i = 0; i < shortcut_count; ++i) {
     const auto s = static_cast<shortcut>(i);
     INFO(name(s) << " must succeed at least once");
-    if (!unused.has(s) && s != shortcut::reuse_indexes) CHECK(all_runs.count_of(s) > 0);
+    if (!unused.has(s) && !write_shortcuts.has(s)) CHECK(all_runs.count_of(s) > 0);
   }
 }
 
@@ -777,6 +779,54 @@ TEST_CASE("K64: computing patterns once per template changes no result", "[store
   CHECK(uses({trial_kind::patterns, {}}) == texts.size());
   // The lines of the first block name their own services, which only their text shows.
   CHECK(uses({trial_kind::census, census}) == texts.size() - 1);
+}
+
+TEST_CASE("K63: parsing one line of each template changes no count", "[store]") {
+  fuzzed_variables::form_maker maker(Catch::rngSeed());
+  std::vector<batch> blocks;
+  std::uint64_t n = 0;
+  while (blocks.size() < 100) {
+    const std::string form = maker.form();
+    if (form.find('\n') != form.npos) continue;
+    pod_layouts::pod_lines lines;
+    for (std::string& text : maker.lines(form, 20)) {
+      lines.push_back({"web", ulid::make(test::first_ms + n, 1, n), std::move(text)});
+      ++n;
+    }
+    blocks.push_back(pod_layouts::batch_of_lines(lines));
+  }
+  stream_labels labels;
+  labels.add(1, std::make_shared<const label_set>(std::vector<label>{{"app", "shop"}}));
+  for (const bool has_summaries : {true, false}) {
+    sim::disk disk;
+    REQUIRE(disk.make_dirs("/s"));
+    const opened_store data{
+        {std::make_shared<const store_segment>(service_files::write(
+            disk, "/s", blocks, labels, service_files::encoding::templates, 1, has_summaries))},
+        {}};
+    query_profile all_runs;
+    for (const parameters& params : std::vector<parameters>{{{"by", "level"}},
+                                                            {{"by", "level"}, {"every", "600000"}},
+                                                            {{"where", "level=error"}},
+                                                            {{"where", "!level"}},
+                                                            {{"where", "status>=500"}},
+                                                            {{"by", "status"}},
+                                                            {{"by", "err"}}}) {
+      const trial asked{trial_kind::counts, params};
+      INFO(describe_trial(asked) << ", with summaries: " << has_summaries);
+      const trial_query prepared(asked, nullptr);
+      const trial_outcome got = prepared.run(data, {});
+      CHECK(got.text == prepared.run(data, shortcut_set::all()).text);
+      all_runs.add(got.stats.profile);
+      const trial_outcome without = prepared.run(data, {shortcut::template_fields});
+      CHECK(without.text == got.text);
+      CHECK(without.stats.profile.count_of(shortcut::template_fields) == 0);
+    }
+    CHECK(all_runs.count_of(shortcut::count_streams) +
+              all_runs.count_of(shortcut::count_statistics) >
+          100);
+    CHECK((all_runs.count_of(shortcut::template_fields) > 0) == !has_summaries);
+  }
 }
 
 TEST_CASE("shortcuts: words and levels select the lines of a template block without its whole text",
