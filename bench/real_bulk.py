@@ -27,6 +27,7 @@ class LoadedSet:
         push_to_all(logs, sides.values())
         first, *others = sides
         self.trial = Trial(session, logs, sides, [(first, other) for other in others])
+        self.gigabytes = logs.size() / 1e9
         self.zstd_size = logs.zstd_size(args.work / "lines.zst") if "bulk" in args.parts else 0
         self.queries: list[Question] = []
         self.facts: Facts = {}
@@ -35,8 +36,8 @@ class LoadedSet:
         self.scans = Scans(self.trial, logs) if "scans" in args.parts else None
 
     def measure_ingestion(self) -> None:
-        self.trial.measure("Ingestion and merges (CPU seconds)", Side.cpu)
-        self.trial.measure("Peak memory during ingestion (MB)", lambda side: side.peak_memory() / 1e6)
+        self.trial.measure("Bulk ingestion and merges (CPU seconds per GB)", lambda side: side.cpu() / self.gigabytes)
+        self.trial.measure("Peak memory during bulk ingestion (MB)", lambda side: side.peak_memory() / 1e6)
         self.trial.on_all(Node.stop)  # The files must not change while they are measured.
         self.trial.measure("Disk space (MB)", lambda side: disk_bytes(side) / 1e6)
         self.trial.measure("Disk space relative to `zstd -3`", lambda side: disk_bytes(side) / self.zstd_size)
