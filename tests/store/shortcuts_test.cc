@@ -723,21 +723,23 @@ TEST_CASE("K65: deciding regular expressions on templates changes no result", "[
 TEST_CASE("shortcuts: a regular expression is counted on templates, unless they decide too little",
           "[store]") {
   std::string text;
-  for (int i = 0; i < 100; ++i)
-    text += "caf\u00e9 " + std::to_string(i) + (i % 4 == 0 ? " at 10.0.0.1\n" : " closed\n");
+  for (int i = 0; i < 100; ++i) {
+    text += "caf\u00e9 " + std::to_string(i) + (i % 4 == 0 ? " at 10.0.0.1" : " closed");
+    text.append(7000, ' ') += '\n';
+  }
   sim::disk disk;
-  const opened_store data = store_of_templates(disk, std::vector(6, text));
+  const opened_store data = store_of_templates(disk, std::vector(8, text));
   const auto count = [&](const char* regex) {
     const trial asked{trial_kind::counts, {{"q", regex}, {"regex", "1"}}};
     return trial_query(asked, nullptr).run(data, {}).stats;
   };
   const query_stats decided = count(R"(\d+\.\d+\.\d+\.\d+)");
-  CHECK(decided.records_matched == 150);
-  CHECK(decided.profile.count_of(shortcut::template_regex) == 6);
+  CHECK(decided.records_matched == 200);
+  CHECK(decided.profile.count_of(shortcut::template_regex) == 8);
   CHECK(decided.text_bytes == 0);
   const query_stats undecided = count(R"(^\w+.\s\d\s)");
-  CHECK(undecided.records_matched == 60);
-  CHECK(undecided.profile.count_of(shortcut::template_regex) == 2);
+  CHECK(undecided.records_matched == 80);
+  CHECK(undecided.profile.count_of(shortcut::template_regex) < 8);
 }
 
 TEST_CASE("K64: computing patterns once per template changes no result", "[store]") {

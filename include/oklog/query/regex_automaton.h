@@ -4,6 +4,7 @@
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <mutex>
@@ -56,8 +57,13 @@ class lazy_automaton {
  public:
   lazy_automaton(std::vector<std::string> patterns, bool ignore_case);
 
-  // Returns null if regex_automaton::make() does not support the patterns.
+  // Returns null if regex_automaton::make() does not support the patterns, or if the automaton has
+  // cost clearly more than it has saved, so that it is faster to go straight to RE2.
   const regex_automaton* get() const;
+  // Both amounts are measured in bytes of text that could be searched in the same time.
+  void note_block(std::size_t saved, std::size_t cost) const {
+    balance_ += static_cast<std::int64_t>(saved) - static_cast<std::int64_t>(cost);
+  }
   // Returns a string that identifies the automaton in a cache.
   const std::string& key() const { return key_; }
 
@@ -65,6 +71,7 @@ class lazy_automaton {
   std::vector<std::string> patterns_;
   bool ignore_case_;
   std::string key_;
+  mutable std::atomic<std::int64_t> balance_ = 0;  // The savings minus the costs.
   mutable std::once_flag built_;
   mutable std::optional<regex_automaton> automaton_;
 };

@@ -190,6 +190,12 @@ std::optional<regex_automaton> regex_automaton::make(const std::vector<std::stri
 }
 
 regex_automaton::state regex_automaton::run(state from, std::string_view text) const {
+  // The state often changes within a number or an ID, so a loop without branches is faster there.
+  constexpr std::size_t value_bytes_max = 40;
+  if (text.size() <= value_bytes_max) {
+    for (const char byte : text) from = step(from, byte);
+    return from;
+  }
   const char* at = text.data();
   const char* const end = at + text.size();
   while (at != end && !is_final(from)) {
@@ -221,6 +227,8 @@ lazy_automaton::lazy_automaton(std::vector<std::string> patterns, bool ignore_ca
 }
 
 const regex_automaton* lazy_automaton::get() const {
+  constexpr std::int64_t loss_max = std::int64_t{1024} * 1024;
+  if (balance_ < -loss_max) return nullptr;
   std::call_once(built_, [this] { automaton_ = regex_automaton::make(patterns_, ignore_case_); });
   return automaton_ ? &*automaton_ : nullptr;
 }

@@ -45,16 +45,23 @@ result<> mark_word(columnar_block& block, const word_finder& word, std::span<lin
 }
 
 // Decides the unknown lines of `out` on the templates, unless it is faster to rebuild them.
-result<> apply_regex(columnar_block& block, const lazy_automaton& regex, std::size_t regex_lines,
-                     judged_lines& out) {
-  const std::size_t few_lines = out.verdicts.size() / 4;
-  if (regex_lines <= few_lines || count_verdicts(out.verdicts, line_verdict::unknown) <= few_lines)
+result<> apply_regex(columnar_block& block, const lazy_automaton& regex, regex_demand demand,
+                     word_verdicts& out) {
+  const std::size_t few_lines = out.verdicts.size() / 2;
+  if (demand.lines <= few_lines || count_verdicts(out.verdicts, line_verdict::unknown) <= few_lines)
     return {};
   const regex_automaton* const automaton = regex.get();
   if (automaton == nullptr) return {};
   std::vector<line_verdict> found(out.verdicts.size());
   TRY(load_verdicts(block, regex.key(), found, [&](columns::reader& reader) -> result<std::string> {
-    TRY(decide_on_templates(reader, *automaton, found));
+    TRY_LET(const std::size_t steps, decide_on_templates(reader, *automaton, found));
+    // One step costs about as much as rebuilding and searching one byte of text.
+    const std::size_t bytes = reader.raw_bytes();
+    const std::size_t matches = count_verdicts(found, line_verdict::yes);
+    // A match that is rebuilt anyway saves only RE2's time, and RE2 stops at the first match.
+    const std::size_t saved =
+        count_verdicts(found, line_verdict::no) + (demand.rebuilds_matches ? matches / 3 : matches);
+    regex.note_block(bytes * saved / found.size(), bytes / 4 + steps);
     return std::string(reinterpret_cast<const char*>(found.data()), found.size());
   }));
   change_verdicts(out.verdicts, found.data(), [](auto own, auto decided) {
@@ -78,7 +85,7 @@ bool prefers_column_words(const block_ref& ref, const matcher& match, bool with_
 }
 
 result<word_verdicts> judge_words(columnar_block& block, const word_formula& formula,
-                                  std::size_t regex_lines) {
+                                  regex_demand demand) {
   using kind = word_formula::kind;
   const line_verdict neutral = formula.is == kind::all ? line_verdict::yes : line_verdict::no;
   const line_verdict decisive = formula.is == kind::all ? line_verdict::no : line_verdict::yes;
@@ -93,12 +100,13 @@ result<word_verdicts> judge_words(columnar_block& block, const word_formula& for
   for (const word_formula& child : formula.children) {
     if (!has_verdict(out, neutral) && !has_verdict(out, line_verdict::unknown)) break;
     const std::size_t open = child.has_regex() ? out.size() - count_verdicts(out, decisive) : 0;
-    TRY_LET(const word_verdicts of_child, judge_words(block, child, std::min(regex_lines, open)));
+    const regex_demand child_demand{std::min(demand.lines, open), demand.rebuilds_matches};
+    TRY_LET(const word_verdicts of_child, judge_words(block, child, child_demand));
     (formula.is == kind::all ? and_verdicts : or_verdicts)(out, of_child.verdicts.data());
     judged.used_regex = judged.used_regex || of_child.used_regex;
   }
   if (formula.regex != nullptr) {
-    TRY(apply_regex(block, *formula.regex, regex_lines, judged));
+    TRY(apply_regex(block, *formula.regex, demand, judged));
   }
   if (formula.negated) negate_verdicts(out);
   return judged;

@@ -75,6 +75,7 @@ result<line_selection> line_selector::select(columnar_block& block, const block_
   const query& q = task.q;
   const where_clause& where = q.where;
   allows_regex_ = task.plan->uses(shortcut::template_regex);
+  lists_matches_ = !task.plan->counting;
   used_regex_ = false;
   verdicts_.resize(ref.records);
   std::memset(verdicts_.data(), static_cast<int>(line_verdict::yes), verdicts_.size());
@@ -255,7 +256,8 @@ result<std::vector<line_verdict>> line_selector::judge_formula(columnar_block& b
                                                                const word_formula& formula) {
   const std::size_t regex_lines =
       allows_regex_ ? verdicts_.size() - count_verdicts(verdicts_, line_verdict::no) : 0;
-  TRY_LET(word_verdicts judged, judge_words(block, formula, regex_lines));
+  const regex_demand demand{regex_lines, lists_matches_};
+  TRY_LET(word_verdicts judged, judge_words(block, formula, demand));
   used_regex_ = used_regex_ || judged.used_regex;
   return std::move(judged.verdicts);
 }

@@ -97,6 +97,7 @@ class line_selector {
   std::vector<line_level> levels_;  // This is empty unless a template block's levels were read.
   std::vector<field_fit> level_fits_;
   bool allows_regex_ = false;
+  bool lists_matches_ = false;
   bool used_regex_ = false;
   test_bits untestable_ = 0;  // The search's conditions for which the block has no columns.
   std::vector<std::vector<line_verdict>> by_words_;  // Each search test's verdicts, if known.

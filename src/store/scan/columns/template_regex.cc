@@ -21,7 +21,7 @@ class template_decider {
         automaton_(automaton),
         digits_(automaton.distinct_bytes("0123456789")),
         hex_digits_(automaton.distinct_bytes("0123456789abcdef")),
-        work_max_(2 * std::size_t{block.raw_bytes()} + 4096) {}
+        work_max_(std::size_t{block.raw_bytes()} + 4096) {}
 
   result<> decide(std::span<line_verdict> out) {
     TRY_LET(const bool grouped, block_.forms(std::min(out.size(), forms_max), forms_));
@@ -38,6 +38,7 @@ class template_decider {
     std::ranges::transform(forms_.of_line, out.begin(), [&](std::size_t f) { return by_form[f]; });
     return checks_.empty() ? result<>() : apply_checks(out);
   }
+  std::size_t work() const { return work_; }
 
  private:
   using state = regex_automaton::state;
@@ -182,10 +183,19 @@ class template_decider {
     columns::integer_form bare = form;
     bare.prefix = bare.suffix = {};
     columns::integer_formatter formatter(bare);
-    const state after_prefix = run(from, form.prefix);
+    // If values sort like their text, they all begin with what the lowest and highest one share.
+    const std::string lowest(formatter.format(form.lowest));
+    const std::string_view highest = formatter.format(form.highest);
+    auto shared =
+        static_cast<std::size_t>(std::ranges::mismatch(lowest, highest).in1 - lowest.begin());
+    constexpr std::size_t date_bytes = 11;  // Dates such as 22/Dec/2026 do not sort like text.
+    if (lowest.size() != highest.size() || (form.slashes && shared < date_bytes)) shared = 0;
+    const state after_prefix =
+        run(run(from, form.prefix), std::string_view(lowest).substr(0, shared));
     state_set states;
     for (const std::int64_t value : examples_of(form)) {
-      for (const state s : after_shape(after_prefix, formatter.format(value), digits_))
+      for (const state s :
+           after_shape(after_prefix, formatter.format(value).substr(shared), digits_))
         add(states, run(s, form.suffix));
     }
     return states;
@@ -285,9 +295,11 @@ class template_decider {
 
 }  // namespace
 
-result<> decide_on_templates(columns::reader& block, const regex_automaton& automaton,
-                             std::span<line_verdict> out) {
-  return template_decider(block, automaton).decide(out);
+result<std::size_t> decide_on_templates(columns::reader& block, const regex_automaton& automaton,
+                                        std::span<line_verdict> out) {
+  template_decider decider(block, automaton);
+  TRY(decider.decide(out));
+  return decider.work();
 }
 
 }  // namespace oklog

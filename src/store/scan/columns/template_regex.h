@@ -9,10 +9,10 @@
 
 namespace oklog {
 
-// Sets the verdict of each line, which is `unknown` if RE2 must decide it. The work is limited to a
-// small multiple of the block's size. Fails on read errors. REQUIRES: `out` has one element for
-// each line.
-result<> decide_on_templates(columns::reader& block, const regex_automaton& automaton,
-                             std::span<line_verdict> out);
+// Sets the verdict of each line, which is `unknown` if RE2 must decide it. Returns the number of
+// automaton steps, which is limited by the block's size. Fails on read errors. REQUIRES: `out` has
+// one element for each line.
+result<std::size_t> decide_on_templates(columns::reader& block, const regex_automaton& automaton,
+                                        std::span<line_verdict> out);
 
 }  // namespace oklog
