@@ -94,13 +94,13 @@ bool all_ascii(std::string_view text) {
   constexpr std::uint64_t high_bits = 0x8080808080808080;
   const char* at = text.data();
   std::size_t left = text.size();
-  // Sums of a run at once, so that the loop becomes vector code; a run ends the search early.
-  for (; left >= 1024; at += 1024, left -= 1024) {
-    std::uint64_t words[128];
-    std::memcpy(words, at, sizeof(words));
-    std::uint64_t seen = 0;
-    for (const std::uint64_t w : words) seen |= w;
-    if ((seen & high_bits) != 0) return false;
+  const auto word_at = [&at](std::size_t offset) {
+    std::uint64_t word = 0;
+    std::memcpy(&word, at + offset, sizeof word);
+    return word;
+  };
+  for (; left >= 32; at += 32, left -= 32) {
+    if (((word_at(0) | word_at(8) | word_at(16) | word_at(24)) & high_bits) != 0) return false;
   }
   unsigned seen = 0;
   for (; left > 0; ++at, --left) seen |= static_cast<unsigned char>(*at);

@@ -25,6 +25,8 @@ bool template_plan::make(const template_text& cut) {
   slot_columns_.clear();
   links_.clear();
   paths_.clear();
+  path_links_.clear();
+  path_steps_.clear();
   piece_keys_.add({});  // Piece 0 is the beginning of a line.
   for (const line_template& t : cut.templates) {
     add_template(cut, t);
@@ -38,7 +40,7 @@ bool template_plan::make(const template_text& cut) {
 // A word or number that never changes becomes constant text. IDs always go into columns, because
 // the block's filter then needs only one entry for each of them.
 void template_plan::add_template(const template_text& cut, const line_template& t) {
-  paths_.emplace_back();
+  paths_.push_back({{static_cast<std::uint32_t>(path_links_.size()), 0}});
   const auto between = [&cut](std::uint32_t begin, std::uint32_t end) {
     return cut.view({begin, end - begin});
   };
@@ -77,17 +79,17 @@ std::uint32_t template_plan::column_for(template_slot slot, std::string_view bef
 
 // Appends a piece to the path of the newest template. Templates share their equal pieces.
 void template_plan::add_piece(std::string_view literal, std::uint32_t column, std::uint32_t uses) {
-  std::vector<std::uint32_t>& taken = paths_.back().links;
+  const bool is_first = paths_.back().links.size++ == 0;
   key_.clear();
   put_text(key_, literal);
   put_varint(key_, 0);  // The list of containers is empty.
   put_varint(key_, column == no_column ? 0 : column + 1);
-  const link next{taken.empty() ? 0 : links_[taken.back()].to, piece_keys_.add(key_)};
+  const link next{is_first ? 0 : links_[path_links_.back()].to, piece_keys_.add(key_)};
   key_.clear();
   put_int(key_, std::uint64_t{next.from} << 32 | next.to);
-  taken.push_back(link_keys_.add(key_));
-  if (taken.back() == links_.size()) links_.push_back(next);
-  links_[taken.back()].uses += uses;
+  const std::uint32_t taken = path_links_.emplace_back(link_keys_.add(key_));
+  if (taken == links_.size()) links_.push_back(next);
+  links_[taken].uses += uses;
 }
 
 // Writes each piece with its followers in order of frequency, which determines the links' steps.
@@ -114,7 +116,12 @@ void template_plan::write_pieces() {
 
 void template_plan::distribute(const template_text& cut) {
   for (path& p : paths_) {
-    for (const std::uint32_t l : std::span(p.links).subspan(1)) p.other_steps += links_[l].step;
+    p.other_steps.begin = static_cast<std::uint32_t>(path_steps_.size());
+    for (std::uint32_t i = 1; i < p.links.size; ++i) {
+      const std::string& step = links_[path_links_[p.links.begin + i]].step;
+      if (!step.empty()) path_steps_ += step;
+    }
+    p.other_steps.size = static_cast<std::uint32_t>(path_steps_.size()) - p.other_steps.begin;
   }
   std::uint32_t count = 0;
   for (variable_column& c : columns_) c.end = std::exchange(count, count + c.count);
@@ -123,8 +130,9 @@ void template_plan::distribute(const template_text& cut) {
   other_steps_.clear();
   const text_span* variable = cut.variables.data();
   for (const std::uint32_t number : cut.lines) {
-    first_steps_ += links_[paths_[number].links.front()].step;
-    other_steps_ += paths_[number].other_steps;
+    const path& p = paths_[number];
+    first_steps_ += links_[path_links_[p.links.begin]].step;
+    other_steps_.append(path_steps_, p.other_steps.begin, p.other_steps.size);
     const line_template& t = cut.templates[number];
     for (const std::uint32_t column : std::span(slot_columns_).subspan(t.first_slot, t.slots)) {
       if (column != no_column) values_[columns_[column].end++] = *variable;

@@ -46,9 +46,10 @@ class template_plan {
     std::uint32_t uses = 0;
     std::string step = {};  // The encoded step, which is empty if `from` has only one follower.
   };
+  // Describes one template with ranges of `path_links_` and `path_steps_`.
   struct path {
-    std::vector<std::uint32_t> links;
-    std::string other_steps;
+    text_span links = {};
+    text_span other_steps = {};
   };
 
   void add_template(const template_text& cut, const line_template& t);
@@ -65,6 +66,8 @@ class template_plan {
   std::vector<std::uint32_t> slot_columns_;  // One per slot, or `no_column` for constant text.
   std::vector<link> links_;
   std::vector<path> paths_;        // One per template.
+  std::vector<std::uint32_t> path_links_;
+  std::string path_steps_;
   std::vector<text_span> values_;  // Grouped by column.
   std::string piece_bytes_;
   std::string first_steps_;

@@ -1,9 +1,11 @@
 // Assigns consecutive numbers to distinct strings in order of first appearance.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <cstring>
-#include <deque>
+#include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -96,18 +98,31 @@ class owning_text_table {
 
   void clear() {
     table_.clear();
-    copies_.clear();
+    chunks_.clear();
+    unused_ = {};
   }
   std::uint32_t size() const { return table_.size(); }
   std::string_view operator[](std::uint32_t number) const { return table_[number]; }
   std::uint32_t add(std::string_view text) {
-    return table_.add(
-        text, [this](std::string_view t) -> std::string_view { return copies_.emplace_back(t); });
+    return table_.add(text, [this](std::string_view added) { return copy_of(added); });
   }
 
  private:
+  // The copies share large chunks, because a block can have thousands of them.
+  std::string_view copy_of(std::string_view text) {
+    constexpr std::size_t chunk_bytes = std::size_t{32} * 1024;
+    if (unused_.size() < text.size()) {
+      const std::size_t size = std::max(text.size(), chunk_bytes);
+      unused_ = {chunks_.emplace_back(std::make_unique_for_overwrite<char[]>(size)).get(), size};
+    }
+    char* const copy = unused_.data();
+    unused_ = unused_.subspan(text.copy(copy, text.size()));
+    return {copy, text.size()};
+  }
+
   text_table table_;
-  std::deque<std::string> copies_;
+  std::vector<std::unique_ptr<char[]>> chunks_;
+  std::span<char> unused_;  // The rest of the last chunk.
 };
 
 }  // namespace oklog::columns
