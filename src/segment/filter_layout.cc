@@ -1,13 +1,13 @@
 #include "oklog/segment/filter_layout.h"
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <limits>
 
 #include "oklog/base/assert.h"
 #include "oklog/base/bytes.h"
+#include "segment/bit_tile.h"
 #include "segment/frames.h"
 #include "segment/gram_hash.h"
 
@@ -33,22 +33,6 @@ filter_layout::filter_layout(const store_footer& footer)
     if (of_size[log2].empty()) continue;
     groups_.push_back({log2, pages_.words * 64, std::move(of_size[log2])});
     pages_.words += (std::uint64_t{groups_.back().blocks.size()} << log2) / 64;
-  }
-}
-
-// 64 by 64 bits; bit c of word r is column c of row r.
-using bit_tile = std::array<std::uint64_t, 64>;
-
-// Rows become columns, in place: halves of each square are exchanged, from the largest square to
-// the smallest (Warren, Hacker's Delight, 7-3).
-inline void transpose(bit_tile& tile) {
-  std::uint64_t mask = 0x00000000ffffffffULL;
-  for (std::size_t half = 32; half != 0; half /= 2, mask ^= mask << half) {
-    for (std::size_t row = 0; row < 64; row = (row + half + 1) & ~half) {
-      const std::uint64_t moved = (tile[row] >> half ^ tile[row + half]) & mask;
-      tile[row] ^= moved << half;
-      tile[row + half] ^= moved;
-    }
   }
 }
 

@@ -1,8 +1,8 @@
 #include "oklog/segment/stored_filters.h"
 
 #include <algorithm>
-#include <bit>
 
+#include "segment/bit_tile.h"
 #include "segment/joined_filters.h"
 
 namespace oklog {
@@ -11,22 +11,37 @@ struct stored_filters::state {
   explicit state(const store_segment& segment)
       : layout(segment.footer), bits(segment), filters(segment.footer.blocks.size()) {}
 
-  // A row contains one bit from each filter in its group.
-  result<> read_row(const filter_group& of) {
-    TRY(bits.load(of.blocks.size()));
-    for (std::size_t column = 0; column < of.blocks.size(); column += 64) {
-      const std::size_t count = std::min<std::size_t>(64, of.blocks.size() - column);
-      for (std::uint64_t set = bits.take(count); set != 0; set &= set - 1) {
-        const auto at = column + static_cast<std::size_t>(std::countr_zero(set));
-        filters[of.blocks[at]].words[row / 64] |= std::uint64_t{1} << (row % 64);
+  // A row contains one bit from each filter in its group, so 64 rows give one word of each filter.
+  // In a small group, the rows of several words share a tile. Returns the number of rows read.
+  result<std::uint64_t> read_rows(const filter_group& from) {
+    const std::size_t blocks = from.blocks.size();
+    const std::size_t first_word = row / 64;
+    const std::size_t words_left = (std::size_t{1} << from.log2_bits) / 64 - first_word;
+    const std::size_t words = std::clamp<std::size_t>(64 / blocks, 1, words_left);
+    TRY(bits.load(words * 64 * blocks));
+    tiles.assign((blocks + 63) / 64, {});
+    for (std::size_t word = 0; word < words; ++word) {
+      for (std::size_t bit = 0; bit < 64; ++bit) {
+        for (std::size_t column = 0; column < blocks; column += 64) {
+          tiles[column / 64][bit] |= bits.take(std::min<std::size_t>(64, blocks - column))
+                                     << word * blocks;
+        }
       }
     }
-    return {};
+    for (bit_tile& tile : tiles) transpose(tile);
+    for (std::size_t block = 0; block < blocks; ++block) {
+      std::uint64_t* const out = filters[from.blocks[block]].words.data() + first_word;
+      for (std::size_t word = 0; word < words; ++word) {
+        out[word] = tiles[block / 64][word * blocks + block % 64];
+      }
+    }
+    return std::uint64_t{words * 64};
   }
 
   filter_layout layout;
   filter_bits bits;
   std::vector<block_filter> filters;
+  std::vector<bit_tile> tiles;
   std::size_t group = 0;
   std::uint64_t row = 0;
 };
@@ -50,9 +65,10 @@ result<bool> stored_filters::read_some() {
   const std::vector<filter_group>& groups = s.layout.groups();
   for (std::uint64_t bits = 0; s.group < groups.size() && bits < bits_at_once;) {
     const filter_group& group = groups[s.group];
-    TRY(s.read_row(group));
-    bits += group.blocks.size();
-    if (++s.row < std::uint64_t{1} << group.log2_bits) continue;
+    TRY_LET(const std::uint64_t rows, s.read_rows(group));
+    bits += rows * group.blocks.size();
+    s.row += rows;
+    if (s.row < std::uint64_t{1} << group.log2_bits) continue;
     s.row = 0;
     ++s.group;
   }

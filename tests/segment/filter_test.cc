@@ -3,6 +3,7 @@
 #include "oklog/base/ascii.h"
 #include "oklog/segment/describe.h"
 #include "oklog/segment/filter_reader.h"
+#include "oklog/segment/stored_filters.h"
 #include "segment/gram_hash.h"
 #include "segment/samples.h"
 
@@ -155,6 +156,26 @@ TEST_CASE("filter: skipping repeated text sets exactly the bits of all grams", "
     INFO("round " << round);
     REQUIRE((filter_of_size(text, log2_bits).words == expected));
   }
+}
+
+TEST_CASE("filter: the filters of a file are read back exactly", "[segment]") {
+  prng random(76);
+  const std::size_t blocks = GENERATE(1U, 2U, 3U, 33U, 64U, 65U, 130U);
+  sim::disk disk;
+  disk.plant_directory(sample_dir);
+  auto w = store_segment_writer::create(disk, sample_dir, sample_partition, {sample_id}, sample_id);
+  std::vector<block_filter> written(3 * blocks);
+  for (std::size_t i = 0; i < written.size(); ++i) {
+    written[i].words.resize(std::size_t{1} << (i % 3 * 4));
+    for (std::uint64_t& word : written[i].words) word = random.next();
+    const batch b = records_of("line\n", i);
+    REQUIRE(w.value()->append(encode_block(b, 1), "default", digest_of(b), written[i]));
+  }
+  const auto file = open_store_segment(disk, sample_dir, w.value()->publish().value().name);
+  stored_filters stored(file.value());
+  REQUIRE(stored.read_some().value());
+  for (std::size_t i = 0; i < written.size(); ++i)
+    REQUIRE(stored.take(i).words == written[i].words);
 }
 
 TEST_CASE("filter: blocks that lack a text are passed over", "[segment]") {
