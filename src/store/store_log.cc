@@ -214,7 +214,15 @@ consume_job store_log::begin_consume(std::vector<consume_input> inputs, store_pl
   consume_job job(*fs_, *directory_, unique(), std::move(placement), std::move(inputs));
   if (!in_a_hurry) job.maker_ = lend(consume_maker_);
   if (job.maker_ && writes_by_service_) job.sorting_.emplace(config_.compact);
-  if (job.sorting_) job.drafts_below_ = drafts_below();
+  if (job.sorting_) {
+    job.drafts_below_ = drafts_below();
+    std::set<partition> growing;
+    for (const auto& [where, state] : partitions_) {
+      const bool is_recent = clock_->boot() - state.changed < config_.compact.quiet;
+      if (is_recent && has_unripe_files(state.members, *job.sorting_)) growing.insert(where);
+    }
+    job.maker_->expect_merges(std::move(growing));
+  }
   job.writing_ = config_.compact.writing;
   job.rules_ = rules_;
   job.slices_ = slices_;

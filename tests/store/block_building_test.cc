@@ -25,7 +25,7 @@ std::string building_line(prng& random, std::string_view topic) {
   if (topic != "app") return id + format(ulid{random.next() >> 3, random.next()});
   return "2031-05-04 10:11:12," + number(900) + (random.chance(1, 50) ? " ERROR" : " INFO") +
          " depot.Conveyor - parcel " + number(1'000'000) + " of route " + number(90) +
-         " went into bin=" + number(40) + " err=" + number(2);
+         " went into bin " + number(40) + (random.chance(1, 20) ? " err=" + number(2) : " in time");
 }
 
 block_summary in_order(block_summary summary) {
@@ -108,6 +108,31 @@ TEST_CASE("L5: a topic with one service gets summaries once it has enough text f
     CHECK(file->summaries->find("level").value()->of(0).lines == file->footer.digest.count);
   }
   store.check();
+}
+
+TEST_CASE("L5: short blocks of live text have summaries at once, and templates after their merge",
+          "[store]") {
+  building_store store;
+  const auto takes_columns = [&store](std::size_t lines, const std::string& topic) {
+    const std::vector<segment_ptr> before = store.log().live();
+    store.take(lines, {topic});
+    for (const segment_ptr& file : store.log().live()) {
+      if (std::ranges::count(before, file) == 0) return file->footer.blocks.back().header.columnar;
+    }
+    return false;
+  };
+  CHECK(takes_columns(1000, "app"));
+  CHECK(takes_columns(1000, "app"));
+  CHECK_FALSE(takes_columns(1000, "app"));
+  CHECK_FALSE(takes_columns(2200, "app"));  // A merge would copy a text block of this size.
+  CHECK(takes_columns(4000, "app"));
+  CHECK(takes_columns(1000, "api"));
+  store.check();
+  store.merge();
+  store.check();
+  for (const segment_ptr& file : store.log().live()) {
+    for (const store_block& block : file->footer.blocks) CHECK(block.header.columnar);
+  }
 }
 
 TEST_CASE("K60: a merge reuses the indexes of the blocks that it copies, unless that is disabled",

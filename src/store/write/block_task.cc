@@ -1,5 +1,6 @@
 #include "store/write/block_task.h"
 
+#include "oklog/segment/block_streams.h"
 #include "store/summary/summarize.h"
 
 namespace oklog {
@@ -56,6 +57,9 @@ result<> block_task::add(encoded_block block, const batch& lines,
   }
   if (needs_patterns) {
     TRY_LET(made.patterns, patterns_of_block(made.encoded, lines, disabled));
+  }
+  if (packs_ids) {  // The file's writer would do this otherwise, but on the job's own thread.
+    TRY(set_packed_ids(made.encoded, true));
   }
   if (needs_shares) made.shares = shares_of(lines);
   blocks.push_back(std::move(made));

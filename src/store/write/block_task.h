@@ -43,6 +43,7 @@ struct block_task {
 
   std::optional<column_attempt> attempt;  // This is set if columns should be tried.
   bool is_long = false;                   // The records may be too many for one text block.
+  bool packs_ids = false;
   bool needs_summary = false;
   bool needs_shares = false;
   bool needs_patterns = false;

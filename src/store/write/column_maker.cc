@@ -44,7 +44,7 @@ class column_maker::block_encoder {
 
   std::optional<encoded_block> build(const batch& records, bool templates,
                                      column_attempt& attempt) {
-    const bool encoded = encode(records, templates, attempt.past);
+    const bool encoded = encode(records, templates, attempt);
     attempt.counts.mismatches += std::exchange(mismatches_, 0);
     if (!encoded) return std::nullopt;
     attempt.counts.raw_bytes += records.bytes();
@@ -53,7 +53,7 @@ class column_maker::block_encoder {
   }
 
  private:
-  bool encode(const batch& records, bool templates, source_history& past);
+  bool encode(const batch& records, bool templates, column_attempt& attempt);
   bool accept(columns::outcome outcome, const batch& records, double share_max,
               encoding_history& past);
   bool is_smaller_than_text(const batch& records, double share_max, encoding_history& past) const;
@@ -123,13 +123,14 @@ void column_maker::end_attempt(std::string_view source, const column_attempt& at
 // Merges copy template blocks unchanged, so fields are retried as soon as a source begins to have
 // them, for example after a plain-text startup message.
 bool column_maker::block_encoder::encode(const batch& records, bool templates,
-                                         source_history& past) {
+                                         column_attempt& attempt) {
+  source_history& past = attempt.past;
   const bool has_fields = templates && !past.fields.columnar && most_have_fields(rules_, records);
   const bool gained_fields = !std::exchange(past.had_fields, has_fields) && has_fields;
   if (!templates || past.fields.skipped_left == 0 || gained_fields) {
     if (accept(encoder_.encode(records.text(), frames_), records, 1, past.fields)) return true;
   }
-  if (!templates) return false;
+  if (!templates || attempt.defers_templates) return false;
   const columns::outcome outcome = encoder_.encode_templates(records.text(), frames_);
   if (!accept(outcome, records, template_share_max, past.templates)) return false;
   past.fields.skip(records.bytes());

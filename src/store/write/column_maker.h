@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,6 +17,7 @@
 #include "oklog/columns/encoder.h"
 #include "oklog/env/guarded.h"
 #include "oklog/segment/block.h"
+#include "oklog/segment/store_segment.h"
 #include "store/write/column_rules.h"
 
 namespace oklog {
@@ -46,6 +48,7 @@ struct source_history {
 // concurrently. They then learn from each other a few blocks later.
 struct column_attempt {
   source_history past;
+  bool defers_templates = false;  // If true, free text stays text until a merge encodes it.
   column_counts counts = {};
   std::vector<columns::text_span> ids = {};  // The positions of the IDs in the block's text.
 };
@@ -61,6 +64,9 @@ class column_maker {
   // Sets whether free text may be stored as templates and variables (-store.columns=all).
   void allow_templates(bool yes) { templates_ = yes; }
   bool allows_templates() const { return templates_; }
+  // Names the partitions whose next file will soon be merged with other small files (rule L5).
+  void expect_merges(std::set<partition> partitions) { merged_soon_ = std::move(partitions); }
+  bool expects_merge(const partition& where) const { return merged_soon_.contains(where); }
 
   // Returns true if the source's next records should be collected for make().
   bool is_worth_trying(std::string_view source);
@@ -97,6 +103,7 @@ class column_maker {
   std::vector<columns::text_span> ids_;
   std::map<std::string, source_history, std::less<>> sources_;
   column_counts counts_;
+  std::set<partition> merged_soon_;
   bool templates_ = false;
 };
 

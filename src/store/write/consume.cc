@@ -153,6 +153,7 @@ class consume_run {
   // `drafts_below` are written as drafts.
   void allow_sorting(service_sizes sizes, column_maker& maker, std::uint64_t drafts_below) {
     sorting_ = sizes;
+    maker_ = &maker;
     drafts_below_ = drafts_below;
     census_.emplace(labels_, maker);
   }
@@ -185,6 +186,7 @@ class consume_run {
   piece_writer writer_;
   std::optional<service_sizes> sorting_;
   std::optional<service_census> census_;  // with sorting_
+  column_maker* maker_ = nullptr;         // likewise
   std::uint64_t drafts_below_ = 0;
   consumed done_;
   std::vector<source_block> sources_;
@@ -454,6 +456,11 @@ result<> consume_run::finish() {
   if (!rules_.topics().empty()) {
     TRY(home_.allow_classes());
   }
+  store_footer largest;  // No file that this job writes has more text.
+  largest.by_service = true;
+  for (const source_block& s : sources_) largest.raw_bytes += s.ref.raw_bytes;
+  // The blocks of a ripe file may never be encoded again.
+  if (sorting_ && sorting_->is_ripe(largest)) maker_->expect_merges({});
   find_lonely_blocks();
   for (const source_block& s : sources_) {
     TRY(load(s));

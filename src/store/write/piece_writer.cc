@@ -102,7 +102,7 @@ result<bool> piece_writer::copy_block(decoded_block& block, const partition& whe
   task->source = source;
   task->copy = std::move(block.encoded);
   task->copied_ids = std::move(block.details.ids);
-  task->indexes = std::move(block.indexes);
+  if (block.find_indexes) task->indexes = block.find_indexes();
   ++copied_blocks_;
   if (!task->indexes.filter.words.empty() && (task->indexes.summary || !sorter_)) ++reused_indexes_;
   TRY(submit(std::move(task)));
@@ -135,12 +135,18 @@ result<> piece_writer::write(filling_block& block) {
   task->records = std::exchange(block.records, batch());
   task->source = block.source;
   task->is_long = block.for_columns;
-  if (block.for_columns && !writes_draft()) task->attempt = maker_->begin_attempt(block.source);
+  if (block.for_columns && !writes_draft()) {
+    task->attempt = maker_->begin_attempt(block.source);
+    // A merge would encode so short a block again.
+    task->attempt->defers_templates =
+        sizes_ && task->records.bytes() < sizes_->long_block() && maker_->expects_merge(where_);
+  }
   return submit(std::move(task));
 }
 
 result<> piece_writer::submit(std::unique_ptr<block_task> task) {
   task->needs_summary = sorter_ && !writes_draft();
+  task->packs_ids = sorter_.has_value();
   task->needs_shares = !labels_->empty();
   // If files end at a size, the block may still go to the next file.
   task->needs_patterns = shapes_ && (shapes_->wants_more() || !sorter_);

@@ -34,7 +34,7 @@ struct decoded_block {
   encoded_block encoded;
   batch records;
   columnar_details details;
-  block_indexes indexes = {};
+  std::function<block_indexes()> find_indexes = {};  // This is called if the block is copied.
 };
 
 // Where the pieces of a partition belong.

@@ -139,7 +139,9 @@ result<bool> topic_merge::copy(const topic_block& at, decoded_block& l) {
     const std::string values = texts->find_values(at.block->offset);
     if (!values.empty()) set_values(l.encoded, values);
   }
-  if (target_->indexes != nullptr) l.indexes = target_->indexes->take(*at.segment, at.number());
+  if (input_indexes* const indexes = target_->indexes) {
+    l.find_indexes = [indexes, &at] { return indexes->take(*at.segment, at.number()); };
+  }
   piece_writer& to = writer(l.records.min());
   return to.copy_block(l, target_->where,
                        to.sorting() && to.sorting()->is_ripe(at.segment->footer));

@@ -6,6 +6,13 @@
 
 namespace oklog {
 
+bool has_unripe_files(const std::map<std::string, segment_ptr>& files, const service_sizes& sizes) {
+  const auto is_unripe = [&sizes](const auto& entry) {
+    return entry.second->footer.by_service && !sizes.is_ripe(entry.second->footer);
+  };
+  return std::ranges::count_if(files, is_unripe) >= 2;
+}
+
 bool may_be_unconverted(const store_segment& file, wall_time now) {
   constexpr duration age_max = std::chrono::hours(24);
   const store_footer& footer = file.footer;

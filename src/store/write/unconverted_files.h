@@ -4,7 +4,7 @@
 #pragma once
 
 #include "oklog/segment/directory.h"
-#include "oklog/segment/store_segment.h"
+#include "oklog/store/compact.h"
 
 namespace oklog {
 
@@ -12,6 +12,10 @@ class column_maker;
 
 // A draft has less text than this. Larger files may have long blocks, which a merge would copy.
 inline constexpr std::uint64_t draft_bytes_max = std::uint64_t{1024} * 1024;
+
+// Returns true if a partition has several small grouped files, so that the next one will be merged
+// with them. The short blocks of that file can then wait for the merge to get their templates.
+bool has_unripe_files(const std::map<std::string, segment_ptr>& files, const service_sizes& sizes);
 
 // Returns true if the file is recent, has no columns, and is either a draft or an ungrouped file
 // that is not tiny. Files do not record why they are plain text, so the limit on their age avoids
