@@ -13,6 +13,9 @@
 
 namespace oklog {
 
+// Waking a helper costs more than processing a block with less text.
+inline constexpr std::size_t shared_block_bytes_min = std::size_t{16} * 1024;
+
 // Returns true if `next` must begin a new block. REQUIRES: `block` is not empty.
 bool ends_before(const batch& block, const record_view& next, bool columnar);
 

@@ -118,6 +118,13 @@ struct copied_block {
   write_order order() const { return {where, topic, block.header.min}; }
 };
 
+// A block that a helper may decode.
+struct decoding_block {
+  std::string bytes;
+  std::size_t input = 0;
+  result<batch> records = batch();
+};
+
 // The labels of all inputs, for the questions of erasures.
 class gathered_labels final : public file_labels {
  public:
@@ -142,7 +149,8 @@ class consume_run {
         erasures_(erasures),
         ids_(unique),
         writer_(fs, home.path(), ids_, ~std::uint64_t{0}, std::move(placement), labels_, maker,
-                options) {}
+                options),
+        decoders_(options.helpers) {}
 
   // `input` is borrowed until finish(), which frees its bytes as soon as it can.
   result<> take(consume_input& input);
@@ -163,7 +171,8 @@ class consume_run {
   void find_lonely_blocks();
   result<> load(const source_block& from);
   result<bool> keep_whole(const source_block& from, std::string_view bytes);
-  result<std::optional<batch>> decode(std::string_view bytes, std::size_t input);
+  result<> collect_decoded();
+  result<std::optional<batch>> count_decoded(result<batch> records, std::size_t input);
   result<> flush();
   topic_terms terms_of(std::string_view topic) const;
   void drop_too_old(merged& m, const std::vector<topic_terms>& terms);
@@ -201,6 +210,8 @@ class consume_run {
   std::string buffer_;
   std::optional<std::uint32_t> shard_;
   const slice_plan* slices_ = nullptr;
+  std::deque<decoding_block> decoding_;
+  env::work_queue decoders_;  // It works on `decoding_`, so it is destroyed first.
 };
 
 result<> consume_run::take(consume_input& input) {
@@ -257,13 +268,30 @@ result<> consume_run::load(const source_block& from) {
   }
   TRY_LET(const bool whole, keep_whole(from, *bytes));
   if (!whole) {
-    TRY_LET(std::optional<batch> records, decode(*bytes, from.input));
-    if (!records) return {};
-    decoded_bytes_ += decoded_bytes(*records);
-    decoded_.push_back(std::move(*records));
+    decoding_.push_back({std::string(*bytes), from.input});
+    decoders_.add(
+        [block = &decoding_.back()] {
+          block->records = decode_block(block->bytes, text_check::whole);
+        },
+        from.ref.raw_bytes < shared_block_bytes_min);
+  }
+  if (decoders_.is_full()) {
+    TRY(collect_decoded());
   }
   if (decoded_bytes_ < decoded_bytes_max) return {};
   return flush();
+}
+
+// Moves the oldest block of `decoding_` to `decoded_`.
+result<> consume_run::collect_decoded() {
+  decoders_.finish_oldest();
+  decoding_block block = std::move(decoding_.front());
+  decoding_.pop_front();
+  TRY_LET(std::optional<batch> records, count_decoded(std::move(block.records), block.input));
+  if (!records) return {};
+  decoded_bytes_ += decoded_bytes(*records);
+  decoded_.push_back(std::move(*records));
+  return {};
 }
 
 // False if the block has to be merged.
@@ -291,9 +319,8 @@ result<bool> consume_run::keep_whole(const source_block& from, std::string_view 
 }
 
 // Counts the records of a block. Nothing if it is damaged, which is counted, too.
-result<std::optional<batch>> consume_run::decode(std::string_view bytes, std::size_t input) {
+result<std::optional<batch>> consume_run::count_decoded(result<batch> records, std::size_t input) {
   consumed_segment& segment = done_.segments[input];
-  auto records = decode_block(bytes, text_check::whole);
   if (!records && records.error().code != errc::corruption) return std::move(records).error();
   if (!records) {
     ++segment.damaged_blocks;
@@ -363,6 +390,9 @@ void consume_run::drop_erased(merged& m, const std::vector<const batch*>& batche
 
 // Merges and writes what is decoded, between what is copied, and frees both.
 result<> consume_run::flush() {
+  while (!decoding_.empty()) {
+    TRY(collect_decoded());
+  }
   std::vector<const batch*> batches;
   batches.reserve(decoded_.size());
   for (const batch& b : decoded_) batches.push_back(&b);
@@ -423,7 +453,8 @@ void consume_run::choose_drafts(const merged& m, const std::vector<topic_terms>&
 }
 
 result<> consume_run::write_copied(copied_block& c) {
-  TRY_LET(std::optional<batch> records, decode(c.block.bytes, c.input));
+  TRY_LET(std::optional<batch> records,
+          count_decoded(decode_block(c.block.bytes, text_check::whole), c.input));
   if (!records) return {};
   done_.records_out += records->records();
   decoded_block whole{std::move(c.block), std::move(*records), {}};

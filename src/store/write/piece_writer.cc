@@ -9,9 +9,6 @@
 namespace oklog {
 namespace {
 
-// Waking a helper costs more than building a block with less text.
-constexpr std::size_t shared_block_bytes_min = std::size_t{16} * 1024;
-
 // Calls fn(record) for each one until it fails.
 template <class Fn>
 result<> try_each(const batch& records, Fn&& fn) {
@@ -39,7 +36,7 @@ piece_writer::piece_writer(env::filesystem& fs, std::string dir, id_source& ids,
       work_(options.helpers) {}
 
 void piece_writer::sort_by_service(service_sizes sizes, std::vector<file_cut> cuts) {
-  ASSERT(maker_ != nullptr && !writer_, "L3: whole files are by service, and only with columns");
+  ASSERT(maker_ != nullptr && !where_, "L3: whole files are by service, and only with columns");
   sizes_ = sizes;
   sorter_.emplace(sizes.own_block, *labels_, *maker_);
   cuts_ = std::move(cuts);
@@ -58,14 +55,14 @@ result<> piece_writer::move_to(const partition& where, std::string_view topic, c
     return cut.topic == topic ? cut.id <= id : cut.topic < topic;
   };
   const bool at_cut = !cuts_.empty() && is_passed(cuts_.front());
-  const bool new_file = at_cut || !writer_ || where != where_;
+  const bool new_file = at_cut || where != where_;
   if (!new_file && topic == topic_) return {};
   TRY(flush_block());
   std::erase_if(cuts_, is_passed);
   pending_.source = topic_ = topic;
-  if (!new_file) return {};
-  TRY(write_submitted());
-  return open(where);
+  where_ = where;
+  begins_file_ = begins_file_ || new_file;
+  return {};
 }
 
 result<> piece_writer::add(const record_view& r, const partition& where) {
@@ -139,7 +136,7 @@ result<> piece_writer::write(filling_block& block) {
     task->attempt = maker_->begin_attempt(block.source);
     // A merge would encode so short a block again.
     task->attempt->defers_templates =
-        sizes_ && task->records.bytes() < sizes_->long_block() && maker_->expects_merge(where_);
+        sizes_ && task->records.bytes() < sizes_->long_block() && maker_->expects_merge(*where_);
   }
   return submit(std::move(task));
 }
@@ -148,10 +145,11 @@ result<> piece_writer::submit(std::unique_ptr<block_task> task) {
   task->needs_summary = sorter_ && !writes_draft();
   task->packs_ids = sorter_.has_value();
   task->needs_shares = !labels_->empty();
-  // If files end at a size, the block may still go to the next file.
-  task->needs_patterns = shapes_ && (shapes_->wants_more() || !sorter_);
   task->disabled = disabled_;
-  block_task* const queued = tasks_.emplace_back(std::move(task)).get();
+  block_task* const queued = task.get();
+  tasks_.push_back({std::move(task), *where_, std::exchange(begins_file_, false)});
+  const bool goes_to_open_file = sorter_ && std::ranges::none_of(tasks_, &queued_task::begins_file);
+  queued->needs_patterns = shapes_ && (shapes_->wants_more() || !goes_to_open_file);
   work_.add([queued, maker = maker_] { queued->run(maker); },
             queued->records.bytes() < shared_block_bytes_min);
   return work_.is_full() ? write_oldest() : result<>();
@@ -159,15 +157,18 @@ result<> piece_writer::submit(std::unique_ptr<block_task> task) {
 
 result<> piece_writer::write_oldest() {
   work_.finish_oldest();
-  const std::unique_ptr<block_task> task = std::move(tasks_.front());
+  const auto [task, where, begins_file] = std::move(tasks_.front());
   tasks_.pop_front();
   if (task->attempt) maker_->end_attempt(*task->source, *task->attempt);
   TRY(task->outcome);
+  if (begins_file) {
+    TRY(open(where));
+  }
   if (maker_ != nullptr && task->source && !task->blocks.front().encoded.header.columnar) {
     maker_->note_text(*task->source, task->records.bytes());
   }
   for (finished_block& block : task->blocks) {
-    TRY(append(std::move(block), task->records.topics().front()));
+    TRY(append(std::move(block), task->records.topics().front(), where));
   }
   if (task->copy) return {};
   encoded_blocks_ += task->blocks.size();
@@ -176,18 +177,12 @@ result<> piece_writer::write_oldest() {
   return {};
 }
 
-result<> piece_writer::write_submitted() {
-  while (!tasks_.empty()) {
-    TRY(write_oldest());
-  }
-  return {};
-}
-
 // A file is closed before the block that would make it too large.
-result<> piece_writer::append(finished_block block, const std::string& topic) {
+result<> piece_writer::append(finished_block block, const std::string& topic,
+                              const partition& where) {
   const std::size_t size = block.encoded.bytes.size() + block.filter.bytes();
   if (!writer_->empty() && writer_->file_bytes() + size > file_bytes_max_) {
-    TRY(open(where_));
+    TRY(open(where));
   }
   if (shapes_) shapes_->add(block.patterns);
   TRY(writer_->append(std::move(block.encoded), topic, block.digest, std::move(block.filter),
@@ -198,7 +193,6 @@ result<> piece_writer::append(finished_block block, const std::string& topic) {
 
 result<> piece_writer::open(const partition& where) {
   TRY(publish());
-  where_ = where;
   std::vector<std::string> holders = placement_.write_set(where);
   ASSERT(!holders.empty(), "a piece is written for somebody");
   const std::string& self = placement_.self;
@@ -223,7 +217,10 @@ result<> piece_writer::publish() {
 
 result<> piece_writer::finish() {
   TRY(flush_block());
-  TRY(write_submitted());
+  while (!tasks_.empty()) {
+    TRY(write_oldest());
+  }
+  where_.reset();
   return publish();
 }
 

@@ -99,15 +99,20 @@ class piece_writer {
   error abandon(error why);
 
  private:
-  bool writes_draft() const { return drafts_.contains(where_); }
+  struct queued_task {
+    std::unique_ptr<block_task> task;
+    partition where;
+    bool begins_file;
+  };
+
+  bool writes_draft() const { return drafts_.contains(*where_); }
   result<> open(const partition& where);
   result<> move_to(const partition& where, std::string_view topic, const ulid& id);
   bool keeps_form(const decoded_block& block, const std::optional<std::string>& source);
   result<> write(filling_block& block);
   result<> submit(std::unique_ptr<block_task> task);
   result<> write_oldest();
-  result<> write_submitted();
-  result<> append(finished_block block, const std::string& topic);
+  result<> append(finished_block block, const std::string& topic, const partition& where);
   result<> publish();
 
   env::filesystem* fs_;
@@ -121,7 +126,8 @@ class piece_writer {
   std::unique_ptr<store_segment_writer> writer_;
   std::optional<shape_collector> shapes_;  // of that piece
   std::set<partition> drafts_;
-  partition where_;
+  std::optional<partition> where_;  // The partition of the blocks that are being filled.
+  bool begins_file_ = false;        // True if the next block is the first of a new file.
   std::string topic_;  // of the blocks that are being filled
   filling_block pending_;
   std::optional<service_sizes> sizes_;
@@ -134,7 +140,7 @@ class piece_writer {
   std::uint64_t written_bytes_ = 0;
   shortcut_set disabled_;
   batch spare_;  // The memory of a block that has been written, for the next one.
-  std::deque<std::unique_ptr<block_task>> tasks_;  // These have been submitted but not written.
+  std::deque<queued_task> tasks_;                  // These have been submitted but not written.
   env::work_queue work_;                           // It runs `tasks_`, so it is destroyed first.
 };
 
