@@ -1,8 +1,9 @@
 #include "query/fields/field_members.h"
 
 #include <algorithm>
+#include <bit>
 
-#include <numeric>
+#include "oklog/base/hash.h"
 
 namespace oklog {
 namespace {
@@ -151,15 +152,16 @@ void field_members::list_inside(std::size_t node, std::string_view name) {
 }
 
 std::vector<bool> repeated_names(const std::vector<std::string_view>& names) {
-  std::vector<std::uint32_t> order(names.size());
-  std::iota(order.begin(), order.end(), 0);
-  std::sort(order.begin(), order.end(), [&names](std::uint32_t a, std::uint32_t b) {
-    const int sign = names[a].compare(names[b]);
-    return sign != 0 ? sign < 0 : a < b;
-  });
+  constexpr std::uint32_t unused = UINT32_MAX;
+  // The seed keeps a sender from choosing names that all fall into one slot.
+  const auto seed = reinterpret_cast<std::uintptr_t>(names.data());
+  std::vector<std::uint32_t> slots(std::bit_ceil(2 * names.size()), unused);
   std::vector<bool> hidden(names.size());
-  for (std::size_t i = 1; i < order.size(); ++i) {
-    if (names[order[i - 1]] == names[order[i]]) hidden[order[i - 1]] = true;
+  for (std::uint32_t i = 0; i < names.size(); ++i) {
+    std::size_t at = xxh3_64(names[i], seed) & (slots.size() - 1);
+    while (slots[at] != unused && names[slots[at]] != names[i]) at = (at + 1) & (slots.size() - 1);
+    if (slots[at] != unused) hidden[slots[at]] = true;
+    slots[at] = i;
   }
   return hidden;
 }

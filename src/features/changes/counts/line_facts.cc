@@ -26,11 +26,28 @@ constexpr std::string_view prose_time_extract =
 constexpr std::string_view closing_time = "logged_seconds";
 constexpr std::string_view closing_time_extract = R"( (?P<logged_seconds>\d+\.\d{3})( |$))";
 
+// Returns the offset of the next digit that follows a space or a parenthesis, or else the text's
+// size. REQUIRES: at > 0.
+std::size_t find_prose_number(std::string_view text, std::size_t at) {
+  const auto begins_number = [text](std::size_t i) {
+    const int after_gap = (text[i - 1] == ' ' ? 1 : 0) | (text[i - 1] == '(' ? 1 : 0);
+    return static_cast<std::uint8_t>(after_gap & (is_digit(text[i]) ? 1 : 0));
+  };
+  constexpr std::size_t step = 16;  // The compiler vectorizes the inner loop.
+  for (; at + step <= text.size(); at += step) {
+    std::uint8_t found = 0;
+    for (std::size_t i = 0; i < step; ++i) found |= begins_number(at + i);
+    if (found != 0) break;
+  }
+  while (at < text.size() && begins_number(at) == 0) ++at;
+  return at;
+}
+
 std::string_view find_prose_time(std::string_view text) {
   constexpr std::array<std::string_view, 9> units{"ms",  "s",    "us",      "µs",          "ns",
                                                   "sec", "secs", "seconds", "milliseconds"};
-  for (std::size_t at = 1; at < text.size(); ++at) {
-    if ((text[at - 1] != ' ' && text[at - 1] != '(') || !is_digit(text[at])) continue;
+  for (auto at = find_prose_number(text, 1); at < text.size();
+       at = find_prose_number(text, at + 1)) {
     std::size_t unit = at;
     while (unit < text.size() && (is_digit(text[unit]) || text[unit] == '.')) ++unit;
     if (text.substr(unit).starts_with(' ')) ++unit;
