@@ -84,6 +84,12 @@ inline const char* variable_end(const char* begin, const char* end, template_slo
   return found(at, variable_class::number, static_cast<std::size_t>(at - begin) - size);
 }
 
+// Returns true if `at` is among the parameters of a terminal sequence, such as "1" in "ESC[2;1f".
+bool is_in_terminal_sequence(const char* line, const char* at) {
+  while (at > line && (is_digit(at[-1]) || at[-1] == ';' || at[-1] == ':' || at[-1] == '?')) --at;
+  return at - line >= 2 && at[-1] == '[' && at[-2] == '\x1b';
+}
+
 }  // namespace
 
 const template_text& template_cutter::cut(std::string_view text) {
@@ -117,6 +123,11 @@ void template_cutter::add_line(const char* begin, const char* end) {
     key += variable - at;
     template_slot& slot = out_.slots.emplace_back();
     at = variable_end(variable, end, slot);
+    // The parsers strip such a sequence, so its last letter must not begin an ID (rule K66).
+    if (slot.type == variable_class::id && is_in_terminal_sequence(begin, variable)) {
+      at = std::find_if_not(variable, at - 1, is_digit) + 1;
+      slot = {};
+    }
     out_.variables.push_back(span_of(variable, at));
     *key++ = '\n';  // This cannot be confused with the line's own text.
     *key++ = static_cast<char>(slot.type);

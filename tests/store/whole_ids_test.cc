@@ -121,6 +121,7 @@ constexpr std::string_view id_layouts[] = {
     R"(done [trace=*,id=?])",
     R"(done|trace=*|id=?|n=1)",
     "done \x1b[36mtrace\x1b[0m=* \x1b[36mid=\x1b[0m?\x1b[0m",
+    "done trace=\x1b[1;1f* id=\x1b[1;1f?",
     R"(<13>1 2026-01-02T03:04:05Z ? shop 7 - [meta id="?"] trace=*)",
     R"(10.0.0.1 - ? [02/Jan/2026:03:04:05 +0000] "GET /? HTTP/1.1" 200 5 "?" "*")",
     R"(CEF:0|acme|?|1|7|done|3|trace=* id=? n=1)",
@@ -212,6 +213,17 @@ TEST_CASE("K66: an ID is found after an escape that ends with a hex digit", "[st
   for (const std::string escape : {"\\a", "\\b", "\\f"}) {
     const id_file file(blocks_in_layout(random, "done id=\"x" + escape + "$\"", 17),
                        encoding::templates);
+    for (std::size_t block = 0; block < file.blocks().size(); ++block) {
+      const std::string id = value_in_line(file.blocks()[block][0], "id");
+      CHECK(file.selects(query_for({{"where", "id=" + id}}), block));
+    }
+  }
+}
+
+TEST_CASE("K66: an ID is found after a terminal sequence that ends with a hex digit", "[store]") {
+  prng random(71);
+  for (const char* const layout : {"done id=\x1b[2;1f$", "done id=\x1b[3d$"}) {
+    const id_file file(blocks_in_layout(random, layout, 16), encoding::templates);
     for (std::size_t block = 0; block < file.blocks().size(); ++block) {
       const std::string id = value_in_line(file.blocks()[block][0], "id");
       CHECK(file.selects(query_for({{"where", "id=" + id}}), block));
