@@ -54,7 +54,7 @@ struct building_store : erasing_store {
     for (std::size_t i = 0; i < count; ++i, ++next) {
       const std::string& topic = topics[i % topics.size()];
       records.push_back(
-          {ulid::make(first_ms + next, 7, next), topic, building_line(random, topic)});
+          {ulid::make(first_ms + next, stream, next), topic, building_line(random, topic)});
     }
     return records;
   }
@@ -90,6 +90,7 @@ struct building_store : erasing_store {
 
   prng random{5};
   std::uint64_t next = 0;
+  std::uint64_t stream = 7;
   plain_records taken;
 };
 
@@ -106,6 +107,24 @@ TEST_CASE("L5: a topic with one service gets summaries once it has enough text f
   for (const segment_ptr& file : store.log().live()) {
     CHECK(file->footer.has_columnar_blocks());
     CHECK(file->summaries->find("level").value()->of(0).lines == file->footer.digest.count);
+  }
+  store.check();
+}
+
+TEST_CASE("L2: the grouped file of a topic with one service is in time order", "[store]") {
+  building_store store;
+  const std::string topic = GENERATE("app", "noise");
+  for (const std::size_t lines : {500U, 9000U, 500U, 9000U, 9000U}) store.take(lines, {topic});
+  store.next -= 8000;  // These lines have another stream, so their IDs are new.
+  store.stream = 8;
+  store.take(9000, {topic});
+  CHECK(store.merge().copied_blocks > 0);
+  for (const segment_ptr& file : store.log().live()) {
+    REQUIRE(file->footer.by_service);
+    const std::vector<store_block>& blocks = file->footer.blocks;
+    for (std::size_t i = 1; i < blocks.size(); ++i) {
+      CHECK(blocks[i - 1].header.max < blocks[i].header.min);
+    }
   }
   store.check();
 }

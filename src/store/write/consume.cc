@@ -437,6 +437,7 @@ result<> consume_run::choose_order(const merged& m) {
   for (const batch& b : decoded_) census_->add_lines(b);
   TRY_LET(const bool sorts, census_->decide(home_));
   if (sorts) writer_.sort_by_service(*sorting_);
+  writer_.keep_time_order(!census_->separates_records());
   return {};
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <unordered_set>
 
 namespace oklog {
 namespace {
@@ -71,6 +72,26 @@ std::vector<file_cut> choose_cuts(const topic_blocks& topics, const ulid& from, 
     passed += share_of_its_file(at);
   });
   return cuts;
+}
+
+bool is_one_ordered_service(std::string_view topic, const std::vector<topic_block>& blocks,
+                            const stream_labels& labels) {
+  std::map<const store_segment*, ulid> reached;
+  std::unordered_set<std::uint64_t> streams;
+  std::string service;
+  for (const topic_block& at : blocks) {
+    const auto [last, is_first] = reached.try_emplace(at.segment);
+    if (!is_first && at.block->header.min < last->second) return false;
+    last->second = at.block->header.max;
+    if (!at.block->streams) continue;
+    for (const std::uint64_t stream : *at.block->streams) {
+      if (!streams.insert(stream).second) continue;
+      std::string key = service_key(topic, stream, labels);
+      if (!service.empty() && key != service) return false;
+      service = std::move(key);
+    }
+  }
+  return true;
 }
 
 result<bool> has_ids_of_its_own(const topic_block& own, const std::vector<topic_block>& blocks,

@@ -93,7 +93,7 @@ result<bool> piece_writer::copy_block(decoded_block& block, const partition& whe
   const std::optional<std::string> source = sorter_ ? only_service(records, *labels_) : topic;
   if ((!source && !mixed_too) || !keeps_form(block, source)) return false;
   TRY(move_to(where, topic, records.min()));
-  TRY(write(pending_));
+  TRY(keeps_time_order_ ? flush_block() : write(pending_));
   auto task = std::make_unique<block_task>();
   task->records = std::move(block.records);
   task->source = source;

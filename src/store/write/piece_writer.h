@@ -67,6 +67,10 @@ class piece_writer {
   // The files of these partitions become drafts, which have no columns or summaries (rule L5).
   // REQUIRES: the writer sorts by service, and nothing was added since the last finish().
   void write_drafts_of(std::set<partition> partitions) { drafts_ = std::move(partitions); }
+  // If set, the records that were added earlier are written before a copied block even when sorting
+  // by service, so that a topic with one service stays in time order (rule L2).
+  void keep_time_order(bool keeps) { keeps_time_order_ = keeps; }
+  const stream_labels& labels() const { return *labels_; }
   // Nothing unless it sorts by service.
   const std::optional<service_sizes>& sorting() const { return sizes_; }
   bool is_cut(std::string_view topic, const block_header& block) const;
@@ -127,6 +131,7 @@ class piece_writer {
   std::optional<shape_collector> shapes_;  // of that piece
   std::set<partition> drafts_;
   std::optional<partition> where_;  // The partition of the blocks that are being filled.
+  bool keeps_time_order_ = false;
   bool begins_file_ = false;        // True if the next block is the first of a new file.
   std::string topic_;  // of the blocks that are being filled
   filling_block pending_;

@@ -18,7 +18,6 @@ void service_census::add_stream(std::string_view topic, std::uint64_t stream) {
 
 void service_census::add_text_size(std::uint64_t bytes) {
   text_bytes_ += bytes;
-  sorts_ = sorts_ || (maker_->allows_templates() && text_bytes_ >= columnar_bytes_min);
 }
 
 void service_census::add_lines(const batch& records) {
@@ -56,7 +55,8 @@ void service_census::add_segment(const store_segment& segment) {
 }
 
 result<bool> service_census::decide(data_directory& home) const {
-  if (!sorts_) return false;
+  const bool needs_summaries = maker_->allows_templates() && text_bytes_ >= columnar_bytes_min;
+  if (!sorts_ && !needs_summaries) return false;
   const result<> raised = home.allow(uses_services);
   // If another job is upgrading the format, the grouping is left to the next merge.
   if (!raised && raised.error().code != errc::busy) return raised.error();

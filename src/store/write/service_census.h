@@ -34,6 +34,8 @@ class service_census {
   // Returns true if the records should be grouped by service, in which case the data format of
   // `home` has been upgraded (K30). Fails with `io` or `no_space`.
   result<bool> decide(data_directory& home) const;
+  // Returns false if the records need no separate blocks, so that they can stay in time order.
+  bool separates_records() const { return sorts_; }
 
  private:
   const stream_labels* labels_;

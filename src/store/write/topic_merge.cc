@@ -55,6 +55,9 @@ batch records_in_part(const batch& all, std::uint32_t part, std::uint32_t parts)
 }  // namespace
 
 result<> topic_merge::run() {
+  keeps_time_order_ = is_one_ordered_service(topic_, blocks_, target_->main->labels());
+  target_->main->keep_time_order(keeps_time_order_);
+  target_->tail->keep_time_order(keeps_time_order_);
   parts_ = static_cast<std::uint32_t>(deepest_overlap(blocks_) / target_->decoded_bytes_max + 1);
   while (next_ < blocks_.size() || !active_.empty()) {
     while (next_ < blocks_.size() && (active_.empty() || blocks_[next_].block->header.min <=
@@ -111,14 +114,19 @@ result<bool> topic_merge::can_copy(const topic_block& at) const {
   if (header.min < target_->seam && target_->seam <= header.max) return false;
   if (const auto& sizes = writer(header.min).sorting()) return can_copy_by_service(at, *sizes);
   const bool full = header.raw_bytes >= (header.columnar ? full_columnar_bytes : full_block_bytes);
-  const bool alone =
-      next_ + 1 == blocks_.size() || header.max < blocks_[next_ + 1].block->header.min;
-  const bool after = active_.empty() && (!any_ || last_ < header.min);
-  if (!full || !alone || !after) return false;
+  if (!full || !is_alone(at)) return false;
   // One short block costs less than encoding all the columnar blocks behind it again.
   if (header.columnar) return true;
   const std::size_t pending = writer(header.min).pending_bytes();
   return pending == 0 || pending >= full_block_bytes;
+}
+
+// REQUIRES: `at` is the next block.
+bool topic_merge::is_alone(const topic_block& at) const {
+  const block_header& header = at.block->header;
+  const bool before_next =
+      next_ + 1 == blocks_.size() || header.max < blocks_[next_ + 1].block->header.min;
+  return before_next && active_.empty() && (!any_ || last_ < header.min);
 }
 
 // Rules L2 and L5. The short blocks of a ripe file would gain little from another try.
@@ -128,6 +136,7 @@ result<bool> topic_merge::can_copy_by_service(const topic_block& at,
   const bool may_grow = header.columnar && !sizes.is_ripe(at.segment->footer);
   if (header.raw_bytes < (may_grow ? sizes.long_block() : sizes.copied_block())) return false;
   if (writer(header.min).is_cut(topic_, header)) return false;
+  if (keeps_time_order_) return is_alone(at);
   return has_ids_of_its_own(at, blocks_, counts_->damaged);
 }
 

@@ -117,6 +117,7 @@ class topic_merge {
   // Copies the next block if that is allowed and possible; otherwise it joins the active ones.
   result<> take_next();
   result<bool> can_copy(const topic_block& at) const;
+  bool is_alone(const topic_block& at) const;
   result<bool> can_copy_by_service(const topic_block& at, const service_sizes& sizes) const;
   result<bool> copy(const topic_block& at, decoded_block& l);
   // The first part from `part` on that has records. `records`: all of the block that are not
@@ -138,6 +139,7 @@ class topic_merge {
   std::size_t next_ = 0;
   std::uint32_t parts_ = 1;           // of each block
   std::vector<merge_cursor> active_;  // a heap, lowest first
+  bool keeps_time_order_ = false;     // This is true for a topic with one service.
   bool any_ = false;
   ulid last_;  // the record just written
   std::string last_text_;
