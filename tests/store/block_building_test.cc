@@ -12,7 +12,8 @@ using namespace std::chrono_literals;
 
 namespace {
 
-// Returns free text for the topic "app", JSON for "api", and noise for any other topic.
+// Returns free text for topics that begin with "app", JSON for "api", and noise for any other
+// topic.
 std::string building_line(prng& random, std::string_view topic) {
   const auto number = [&random](std::uint64_t limit) {
     return std::to_string(random.below(limit));
@@ -22,7 +23,7 @@ std::string building_line(prng& random, std::string_view topic) {
     return R"({"level":"info","msg":"the request was served in time","status":20)" + number(5) +
            R"(,"bytes":)" + number(100'000) + "}";
   }
-  if (topic != "app") return id + format(ulid{random.next() >> 3, random.next()});
+  if (!topic.starts_with("app")) return id + format(ulid{random.next() >> 3, random.next()});
   return "2031-05-04 10:11:12," + number(900) + (random.chance(1, 50) ? " ERROR" : " INFO") +
          " depot.Conveyor - parcel " + number(1'000'000) + " of route " + number(90) +
          " went into bin " + number(40) + (random.chance(1, 20) ? " err=" + number(2) : " in time");
@@ -152,6 +153,20 @@ TEST_CASE("L5: short blocks of live text have summaries at once, and templates a
   for (const segment_ptr& file : store.log().live()) {
     for (const store_block& block : file->footer.blocks) CHECK(block.header.columnar);
   }
+}
+
+TEST_CASE("L5: a file with postponed templates is converted even if no merge includes it",
+          "[store]") {
+  building_store store;
+  store.take(400);
+  store.take(400);
+  store.take(12'000, {"app", "app2", "app3", "app4", "app5", "app6"});
+  store.clock.pass(3h);
+  CHECK(store.compact_all() == 2);
+  for (const segment_ptr& file : store.log().live()) {
+    for (const store_block& block : file->footer.blocks) CHECK(block.header.columnar);
+  }
+  store.check();
 }
 
 TEST_CASE("K60: a merge reuses the indexes of the blocks that it copies, unless that is disabled",

@@ -17,9 +17,9 @@ inline constexpr std::uint64_t draft_bytes_max = std::uint64_t{1024} * 1024;
 // with them. The short blocks of that file can then wait for the merge to get their templates.
 bool has_unripe_files(const std::map<std::string, segment_ptr>& files, const service_sizes& sizes);
 
-// Returns true if the file is recent, has no columns, and is either a draft or an ungrouped file
-// that is not tiny. Files do not record why they are plain text, so the limit on their age avoids
-// sampling the whole store after each restart. This function does no I/O.
+// Returns true if the file is recent, and is a draft, an ungrouped text file that is not tiny, or a
+// small grouped file with text blocks. Files do not record why they are plain text, so the limit on
+// their age avoids sampling the whole store after each restart. This function does no I/O.
 bool may_be_unconverted(const store_segment& file, wall_time now);
 
 // Returns true if a sample suggests that a merge would build columns or group the file by service.
