@@ -195,14 +195,11 @@ void store_log::take_back(std::shared_ptr<column_maker> maker,
         {{"blocks", counts.mismatches}});
   }
   idle = std::move(maker);
-  makers_used_ = clock_->boot();
 }
 
 void store_log::release_idle_encoders() {
-  constexpr duration idle_time = std::chrono::seconds(20);
-  if (clock_->boot() - makers_used_ < idle_time) return;
-  if (consume_maker_) consume_maker_->release_encoders();
-  if (compact_maker_) compact_maker_->release_encoders();
+  if (consume_maker_) consume_maker_->release_unused_encoders(clock_->boot());
+  if (compact_maker_) compact_maker_->release_unused_encoders(clock_->boot());
 }
 
 consume_job store_log::begin_consume(std::vector<consume_input> inputs) {

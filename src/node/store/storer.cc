@@ -120,7 +120,8 @@ env::awaitable<void> keep_counts_warm(env::environment e, const store_log& log) 
 
 // This call blocks, because it reads the limit on memory.
 env::job_helpers helpers_within_memory(const env::environment& env) {
-  const std::size_t allowed = limits_for(env::look_at_memory(env.fs).total).write_helpers;
+  // A job that consumes and a merge can run at once.
+  const std::size_t allowed = (limits_for(env::look_at_memory(env.fs).total).write_helpers + 1) / 2;
   env::helper_pool& pool = env.loop.helpers();
   return {&pool, std::min(pool.threads(), static_cast<unsigned>(allowed))};
 }

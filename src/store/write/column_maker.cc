@@ -103,14 +103,15 @@ std::optional<encoded_block> column_maker::make(const batch& records, std::strin
 std::optional<encoded_block> column_maker::build(const batch& records, column_attempt& attempt) {
   if (!can_be_columns(records)) return std::nullopt;
   std::unique_ptr<block_encoder> encoder;
-  idle_encoders_.with([&encoder](auto& idle) {
-    if (idle.empty()) return;
-    encoder = std::move(idle.back());
-    idle.pop_back();
+  encoders_.with([&encoder](encoder_stack& stack) {
+    if (stack.idle.empty()) return;
+    encoder = std::move(stack.idle.back());
+    stack.idle.pop_back();
+    stack.unused = std::min(stack.unused, stack.idle.size());
   });
   if (!encoder) encoder = std::make_unique<block_encoder>(seed_);
   std::optional<encoded_block> block = encoder->build(records, templates_, attempt);
-  idle_encoders_.with([&encoder](auto& idle) { idle.push_back(std::move(encoder)); });
+  encoders_.with([&encoder](encoder_stack& stack) { stack.idle.push_back(std::move(encoder)); });
   return block;
 }
 
@@ -185,8 +186,14 @@ bool column_maker::finds_fields(const batch& records) {
   return most_have_fields(rules_, records);
 }
 
-void column_maker::release_encoders() {
-  idle_encoders_.with([](auto& idle) { idle.clear(); });
+void column_maker::release_unused_encoders(boot_time now) {
+  if (now - released_ < std::chrono::seconds(15)) return;
+  released_ = now;
+  encoders_.with([](encoder_stack& stack) {
+    stack.idle.erase(stack.idle.begin(),
+                     stack.idle.begin() + static_cast<std::ptrdiff_t>(stack.unused));
+    stack.unused = stack.idle.size();
+  });
 }
 
 column_counts column_maker::take_counts() {

@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "oklog/base/time.h"
 #include "oklog/columns/encoder.h"
 #include "oklog/env/guarded.h"
 #include "oklog/segment/block.h"
@@ -89,17 +90,22 @@ class column_maker {
   bool may_suit(const batch& records) { return templates_ || finds_fields(records); }
 
   column_counts take_counts();
-  // Frees the encoders and their buffers. The sources' histories are kept.
-  void release_encoders();
+  // Frees the encoders that have not been needed for a while. Call it regularly between jobs.
+  void release_unused_encoders(boot_time now);
 
  private:
   class block_encoder;
+  struct encoder_stack {
+    std::vector<std::unique_ptr<block_encoder>> idle;
+    std::size_t unused = 0;  // This many encoders at the bottom have been idle since `released_`.
+  };
 
   source_history& history_of(std::string_view source);
 
   std::uint64_t seed_;
   column_rules rules_;
-  env::guarded<std::vector<std::unique_ptr<block_encoder>>> idle_encoders_;
+  env::guarded<encoder_stack> encoders_;
+  boot_time released_;
   std::vector<columns::text_span> ids_;
   std::map<std::string, source_history, std::less<>> sources_;
   column_counts counts_;
