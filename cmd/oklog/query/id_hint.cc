@@ -95,8 +95,8 @@ std::string id_hint(const query_options& options, const query_stats& stats,
   if (first_records.empty() && word.size() >= columns::id_bytes_min) condition = "FIELD=" + word;
   if (condition.empty()) return "";
   return with_commas(blocks) + " block(s) had to be read because " + excerpt(word) +
-         " could be part of a longer ID. If you need only the lines in which a field has this " +
-         "value, it is much faster to search with -where " + shell_word(printable(condition));
+         " could be part of a longer ID. If you need only the lines that have it in one " +
+         "field, you can skip those blocks with -where " + shell_word(printable(condition));
 }
 
 }  // namespace oklog::cmd
