@@ -92,11 +92,12 @@ void share_one_heap() {
 }
 
 bool heap_has_shrunk() {
-  constexpr std::size_t worth_it = std::size_t{32} * 1024 * 1024;
+  constexpr std::size_t mib = std::size_t{1024} * 1024;
   static std::size_t most = 0;
   const std::size_t used = ::mallinfo2().uordblks;
   most = std::max(most, used);
-  if (most - used < worth_it) return false;
+  // A small heap is quick to trim, so the buffers of a few idle threads are worth it.
+  if (most - used < std::clamp(most / 4, 4 * mib, 32 * mib)) return false;
   most = used;
   return true;
 }

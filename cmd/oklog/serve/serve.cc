@@ -537,6 +537,7 @@ int serve(const std::vector<std::string>& args, serve_flags& s) {
     env.log.warn("-store.disable-shortcuts has switched off shortcuts, so queries may be slower",
                  {{"shortcuts", s.disabled_shortcuts}});
   }
+  env.log.info("usable CPU cores", {{"cores", env.loop.pool_threads(env::lane::search)}});
   const std::uint64_t files = env::raise_open_files();
   env.log.info("limit of open files", {{"limit", files}});
   if (files < open_files_wanted) {
