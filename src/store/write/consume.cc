@@ -464,6 +464,8 @@ result<> consume_run::write_copied(copied_block& c) {
 
 result<> consume_run::write(const merged& m, const std::vector<topic_terms>& terms,
                             const std::vector<const batch*>& batches) {
+  std::vector<std::uint32_t> unwritten(batches.size());
+  for (const merge_ref& ref : m.refs) ++unwritten[ref.batch];
   auto copy = copied_.begin();
   for (std::size_t i = 0; i < m.refs.size(); ++i) {
     const merge_ref& ref = m.refs[i];
@@ -474,6 +476,8 @@ result<> consume_run::write(const merged& m, const std::vector<topic_terms>& ter
       TRY(write_copied(*copy++));
     }
     TRY(writer_.add(view(m, ref, batches), where));
+    // Freeing the text early makes room for the blocks that are being built.
+    if (--unwritten[ref.batch] == 0) (void)std::move(decoded_[ref.batch]).take_text();
   }
   while (copy != copied_.end()) {
     TRY(write_copied(*copy++));
