@@ -217,7 +217,8 @@ TEST_CASE("K60: outdated summaries are not reused, and the indexes in memory are
   CHECK_FALSE(old.summary);
 
   const store_footer& footer = files[0]->footer;
-  input_indexes limited((footer.filters.frame_bytes + footer.summaries.bytes * 32) * 3 / 2);
+  input_indexes limited((footer.filters.frame_bytes + std::uint64_t{footer.summaries.bytes} * 32) *
+                        3 / 2);
   CHECK(limited.take(*files[0], 0).summary);
   CHECK(limited.take(*files[1], 0).filter.words.empty());
   limited.pass_block(*files[0]);

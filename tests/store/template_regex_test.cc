@@ -64,7 +64,7 @@ std::string fuzzed_variables(prng& random) {
           test::random_item(random, choices{"%1", "%d", "%u", "%z", "%f", "%i", "%h", "%4", "%U",
                                             "%T", "%A", "%W", "%Q", "%e", "%c", "#", "#", "@"});
     }
-    if (is_json) form = R"({"n":#,"at":"@","ms":"#ms","msg":")" + form + "\"}";
+    if (is_json) form.insert(0, R"({"n":#,"at":"@","ms":"#ms","msg":")").append("\"}");
     if (random.chance(1, 5)) form += '\r';
     if (random.chance(1, 20)) form.insert(0, "\ufeff");
   }

@@ -95,12 +95,12 @@ class regex_automaton::builder {
       const node& n = nfa_.nodes[number];
       if (n.is == operation::accept) found.accepts = true;
       if (n.is == operation::character) found.characters += number;
-      if (n.is == operation::fork) pending_ += n.argument;
+      if (n.is == operation::fork) pending_.push_back(n.argument);
       const bool is_boundary = (at.before == neighbour::word) != (after == neighbour::word);
       if (n.is == operation::fork || (n.is == operation::begin && at.before == neighbour::edge) ||
           (n.is == operation::end && after == neighbour::edge) ||
           (n.is == operation::word_boundary && is_boundary)) {
-        pending_ += n.next;
+        pending_.push_back(n.next);
       }
     }
     return found;
@@ -141,7 +141,7 @@ class regex_automaton::builder {
     work_ += open.characters.size();
     for (const char16_t number : open.characters) {
       const regex_character& wanted = nfa_.characters[nfa_.nodes[number].argument];
-      if (code < 128 && wanted.ascii[code]) to.threads += nfa_.nodes[number].next;
+      if (code < 128 && wanted.ascii[code]) to.threads.push_back(nfa_.nodes[number].next);
       if (code >= 128 && wanted.beyond_ascii) to.lost_threads = true;
     }
     std::ranges::sort(to.threads);

@@ -60,7 +60,7 @@ class template_decider {
   };
 
   static void add(state_set& set, state s) {
-    if (set.find(s) == set.npos) set += s;
+    if (set.find(s) == set.npos) set.push_back(s);
   }
   static bool has(const state_set& set, state s) { return set.find(s) != set.npos; }
 
@@ -131,7 +131,7 @@ class template_decider {
     state_set& possible = known->second;
     if (!is_new) return &possible;
     if (regex_automaton::is_final(from)) {
-      possible += from;
+      possible.push_back(from);
     } else if (is_uuid) {
       possible = after_shape(from, "00000000-0000-0000-0000-000000000000", hex_digits_);
     } else if (is_hex) {
@@ -208,7 +208,7 @@ class template_decider {
     std::bitset<regex_automaton::states_max> seen;
     const auto add_value = [&](std::string_view text) {
       const state to = outcomes.by_value.emplace_back(run(from, text));
-      if (!seen[to]) outcomes.possible += to;
+      if (!seen[to]) outcomes.possible.push_back(to);
       seen[to] = true;
     };
     if (has_dictionary(block_.columns()[column].type)) {
