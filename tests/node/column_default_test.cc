@@ -10,7 +10,7 @@ TEST_CASE("K33: a new single node uses the columnar format starting with its fir
   REQUIRE(c.start(0));
   c.send_json(0);
   CHECK(c.holds_columns(0));
-  CHECK(c.formats() == "3");
+  CHECK(c.formats() == "7");  // With templates, even one service gets a grouped file (L5).
   CHECK(c.said("notes").empty());
   c.start_with(0);
   CHECK(c.writing() == "1");
