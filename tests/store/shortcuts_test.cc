@@ -29,8 +29,6 @@ using pod_layouts::opened_store;
 using pod_layouts::varied_store;
 
 constexpr std::uint64_t stored_ms = varied_store::hours * window_ms;
-// These mainly work while blocks are written. See block_building_test.cc and the tests of K63.
-constexpr shortcut_set write_shortcuts{shortcut::reuse_indexes, shortcut::template_fields};
 
 enum class trial_kind {
   lines,         // The result is formatted for a client.
@@ -496,7 +494,8 @@ struct twin_stores {
 void compare_shortcut_use(const trial_query& asked, twin_stores& twins) {
   const shortcut_set for_columns{shortcut::probe_columns,   shortcut::aggregate_columns,
                                  shortcut::column_patterns, shortcut::table_from_columns,
-                                 shortcut::selected_rows,   shortcut::template_patterns};
+                                 shortcut::selected_rows,   shortcut::template_patterns,
+                                 shortcut::template_fields};
   const trial_outcome text = asked.run(twins.text.open(), for_columns);
   const trial_outcome templates = asked.run(twins.templates.open(), for_columns);
   CHECK(templates.text == text.text);
@@ -622,7 +621,8 @@ TEST_CASE("shortcuts: every shortcut is used, and none changes the result of any
     const auto s = static_cast<shortcut>(i);
     INFO(name(s) << " must succeed at least once");
     if (s == shortcut::template_patterns) continue;  // The next test has template blocks.
-    if (!distributed.has(s) && !write_shortcuts.has(s)) CHECK(all_runs.count_of(s) > 0);
+    // Only merges reuse indexes, which block_building_test.cc compares with new ones.
+    if (!distributed.has(s) && s != shortcut::reuse_indexes) CHECK(all_runs.count_of(s) > 0);
   }
 }
 
@@ -645,7 +645,7 @@ TEST_CASE("shortcuts: template blocks get the shortcuts of text blocks, with the
   for (std::size_t i = 0; i < shortcut_count; ++i) {
     const auto s = static_cast<shortcut>(i);
     INFO(name(s) << " must succeed at least once");
-    if (!unused.has(s) && !write_shortcuts.has(s)) CHECK(all_runs.count_of(s) > 0);
+    if (!unused.has(s) && s != shortcut::reuse_indexes) CHECK(all_runs.count_of(s) > 0);
   }
 }
 
