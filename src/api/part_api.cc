@@ -12,6 +12,7 @@
 #include "oklog/query/formats/definitions.h"
 #include "oklog/query/lists/inline_list.h"
 #include "oklog/query/series_question.h"
+#include "oklog/query/sort/id_set.h"
 #include "oklog/query/sought_shapes.h"
 #include "oklog/query/stream_costs.h"
 #include "oklog/query/tables/block_table.h"
@@ -79,10 +80,12 @@ result<sums_ask> parse_sums(std::string_view text, const std::optional<std::stri
     TRY_LET(calculation parsed, calculation::parse(*calc));
     sums.calc = std::make_shared<const calculation>(std::move(parsed));
   }
+  if (!calc && what.by && what.by->sorting()) return sums;
   const std::vector<std::string> none;
   const bool fits =
       (calc ? sums.calc->field_names() : none) == (what.by ? what.by->measured() : none) &&
-      !(calc && what.by && what.by->names().size() > 1);
+      (!calc || !what.by || sums.calc->conditions() == what.by->condition_texts()) &&
+      !(calc && what.by && (what.by->names().size() > 1 || what.by->sorting()));
   if (!fits) return fail(errc::invalid, "'sums_calc' does not match 'by' and 'measured'");
   return sums;
 }
@@ -96,6 +99,41 @@ void add_sums(const sums_ask& sums, std::vector<http::parameter>& form) {
   for (const calc_function& f : sums.calc->functions())
     functions.append(functions.empty() ? "" : ",").append(f.text);
   form.push_back({"sums_calc", functions});
+}
+
+// Reads the fields that lines are grouped by, measured or sorted by.
+result<> read_grouping(const std::vector<http::parameter>& form, part_ask& ask) {
+  std::vector<std::string> names;
+  std::vector<std::string> measured;
+  std::vector<std::string> conditions;
+  for (const http::parameter& p : form) {
+    if (p.name == "by") names.push_back(p.value);
+    if (p.name == "measured") measured.push_back(p.value);
+    if (p.name == "tested") conditions.push_back(p.value);
+    if (p.name != "sorted") continue;
+    std::string_view text = p.value;
+    const std::uint64_t limit = parse_number<std::uint64_t>(take_until(text, ',')).value_or(0);
+    TRY_LET(const sort_request sorting, sort_request::parse(text, limit));
+    ask.by = std::make_shared<const grouping>(grouping::for_sorting(sorting, ask.q.extracted));
+  }
+  if (names.empty() && measured.empty()) return {};
+  TRY_LET(grouping fields, grouping::make(names, ask.q.extracted, measured));
+  if (!conditions.empty()) {
+    TRY(fields.set_conditions(conditions, ask.q.ignore_case, ask.q.extracted));
+  }
+  ask.by = std::make_shared<const grouping>(std::move(fields));
+  return {};
+}
+
+void add_grouping(const grouping& fields, std::vector<http::parameter>& form) {
+  if (const auto& sorting = fields.sorting()) {
+    form.push_back({"sorted", std::to_string(sorting->limit) + "," + sorting->text()});
+    return;
+  }
+  for (const std::string& name : fields.names()) form.push_back({"by", name});
+  for (const std::string& name : fields.measured()) form.push_back({"measured", name});
+  if (fields.condition_count() == 0) return;
+  for (const std::string& text : fields.condition_texts()) form.push_back({"tested", text});
 }
 
 // A node with other rules of shapes ignores all of this, and says so (rule K32).
@@ -170,8 +208,7 @@ result<part_request> read_form(const std::vector<http::parameter>& form, const p
                                list_ptr list) {
   part_request read;
   parameters params;
-  std::vector<std::string> by;
-  std::vector<std::string> measured;
+  std::shared_ptr<const id_set> only_ids;
   std::optional<std::string> sums;
   std::optional<std::string> calc;
   for (const http::parameter& p : form) {
@@ -188,10 +225,9 @@ result<part_request> read_form(const std::vector<http::parameter>& form, const p
       read.what.hashes = p.value == "1";
     } else if (p.name == "estimate") {
       read.what.estimate_only = p.value == "1";
-    } else if (p.name == "by") {
-      by.push_back(p.value);
-    } else if (p.name == "measured") {
-      measured.push_back(p.value);
+    } else if (p.name == "ids") {
+      TRY_LET(id_set ids, id_set::parse(p.value));
+      only_ids = std::make_shared<const id_set>(std::move(ids));
     } else if (p.name == "sums" || p.name == "uneven_sums") {
       sums = p.value;
     } else if (p.name == "sums_calc") {
@@ -214,10 +250,8 @@ result<part_request> read_form(const std::vector<http::parameter>& form, const p
     return fail(errc::invalid, "there are too many 'near' parameters");
   TRY_LET(read.what.q, parse_query(params, with.clock.now(), std::move(list)));
   TRY(bind_peer_formats(read.what.q, params));
-  if (!by.empty() || !measured.empty()) {
-    TRY_LET(grouping names, grouping::make(by, read.what.q.extracted, measured));
-    read.what.by = std::make_shared<const grouping>(std::move(names));
-  }
+  if (!read.what.hashes) read.what.q.only_ids = std::move(only_ids);
+  TRY(read_grouping(form, read.what));
   TRY(read_shapes(form, read.what));
   if (read.what.q.list && std::ranges::count(form, "sightings", &http::parameter::name) > 0) {
     read.what.by = std::make_shared<const grouping>(grouping::by_list(read.what.q.list));
@@ -302,13 +336,13 @@ std::vector<http::parameter> form_of(const part_ask& what) {
   } else if (what.hashes && what.by && what.by->list()) {
     form.push_back({"sightings", "1"});
   } else if (what.hashes && what.by) {
-    for (const std::string& name : what.by->names()) form.push_back({"by", name});
-    for (const std::string& name : what.by->measured()) form.push_back({"measured", name});
+    add_grouping(*what.by, form);
   }
   if (what.hashes && what.table) {
     form.push_back({what.counted().series ? "series" : "table", what.table->text()});
   }
   if (what.hashes && what.sums) add_sums(*what.sums, form);
+  if (what.q.only_ids) form.push_back({"ids", what.q.only_ids->text()});
   if (what.estimate_only) form.push_back({"estimate", "1"});
   if (!what.node.empty()) form.push_back({"node", what.node});
   if (!what.pin.empty()) form.push_back({"pin", what.pin});

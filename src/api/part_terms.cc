@@ -11,7 +11,8 @@ namespace {
 bool counts_by_other_rules(const part_ask& asked, const answer_summary& said, bool knows_table) {
   const bool same_fields = said.field_rules == field_rules;
   if (asked.by) {
-    if (!same_fields || said.measured != asked.by->measured().size()) return true;
+    const std::size_t measured = asked.by->measured().size() + asked.by->condition_count();
+    if (!same_fields || said.measured != measured) return true;
     if (asked.by->asks_patterns() && said.shape_rules != shape_rules) return true;
   }
   return asked.table && !knows_table && !(same_fields && said.series_rules == series_rules);

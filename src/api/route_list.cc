@@ -18,6 +18,10 @@ constexpr std::string_view stream_parameters =
     "bare format fields format_fields summary continuation window";
 constexpr route_entry for_searches[] = {
     {get, "/store/query", read, stores, query_parameters, "Returns the matching lines."},
+    {get, "/store/sorted", read, stores,
+     "from to bucket search case q regex i invert and not list topic where extract log_format "
+     "sort limit format fields format_fields labels bare summary continuation",
+     "Returns the matching lines that have the highest or lowest values of a field."},
     {get, "/store/stream", read, stores, stream_parameters,
      "Streams matching lines as they arrive."},
     {get, "/store/histogram", read, stores,
@@ -26,11 +30,11 @@ constexpr route_entry for_searches[] = {
      "Counts matching lines over time."},
     {get, "/store/fields", read, stores,
      "from to bucket search case q regex i invert and not list topic where extract log_format "
-     "name by limit sample progress",
+     "name by limit sample progress summary",
      "Lists the fields of matching lines, or counts how often each value of one field occurs."},
     {get, "/store/calc", read, stores,
      "from to bucket search case q regex i invert and not list topic where extract log_format "
-     "calc by every zone buckets limit progress summary",
+     "calc by every zone buckets limit min_lines progress summary",
      "Calculates sums, averages, percentiles and other statistics from the fields of matching "
      "lines."},
     {get, "/store/patterns", read, stores,

@@ -28,6 +28,20 @@ env::awaitable<result<>> handle_query(query_service& service, question_setting w
   co_return result<>{};
 }
 
+env::awaitable<result<>> handle_sorted(query_service& service, question_setting with, breadth,
+                                       const request& r, responder& out) {
+  CO_TRY_LET(auto q, co_await read_listed_query(r, with));
+  if (q.count_only || q.context.wanted() || r.param("order")) {
+    co_return bad_request("this route does not support 'count', 'order', 'before' or 'after'");
+  }
+  const std::uint64_t limit = q.limit == no_limit ? sorted_lines_default : q.limit;
+  auto sorting = sort_request::parse(r.param("sort").value_or(""), limit);
+  if (!sorting) co_return with_context("parsing 'sort'", sorting.error());
+  CO_TRY(service.check_sorting_support("sorting by a field"));
+  co_await service.answer_sorted(std::move(q), std::move(*sorting), out);
+  co_return result<>{};
+}
+
 env::awaitable<result<>> handle_stream(query_service& service, question_setting with, breadth b,
                                        const request& r, responder& out) {
   parameters endless = no_end();
@@ -45,7 +59,7 @@ result<count_ask> read_count(const request& r, const query& q,
                              std::optional<std::string_view> calc = std::nullopt) {
   count_ask how;
   how.progress = r.param("progress") == "1";
-  TRY_LET(how.asked, count_question::make(names, q.extracted, calc));
+  TRY_LET(how.asked, count_question::make(names, q.extracted, calc, q.ignore_case));
   return how;
 }
 
@@ -134,6 +148,9 @@ result<count_ask> read_calc(const request& r, const query& q) {
   if (r.param("by")) names.push_back(all_values_of(r, "by"));
   const std::string calc = all_values_of(r, "calc");
   TRY_LET(count_ask how, read_count(r, q, names, calc));
+  const auto min_lines = number_param<std::uint64_t>(r, "min_lines", 0);
+  if (!min_lines) return bad_request("parsing 'min_lines': expected a whole number");
+  how.min_lines = *min_lines;
   how.over_time = r.param("every") || r.param("buckets");
   how.axis = histogram_axis::over(q.from, q.asked_to(), 1);
   how.values_max = values_shown(q, values_shown_usually);
@@ -144,6 +161,9 @@ env::awaitable<result<>> handle_calc(query_service& service, question_setting wi
                                      const request& r, responder& out) {
   CO_TRY_LET(auto q, co_await read_listed_query(r, with));
   CO_TRY_LET(auto how, read_calc(r, q));
+  if (how.asked.calc->has_conditions()) {
+    CO_TRY(service.check_sorting_support("conditions in calculations"));
+  }
   if (how.over_time) {
     CO_TRY_LET(how.axis, co_await read_axis(service, r, q));
   }
@@ -255,6 +275,7 @@ env::awaitable<result<>> answer_store_route(std::string_view word, query_service
   constexpr breadth all = breadth::cluster;
   const question_setting with{clock, lists, service.formats()};
   if (word == "query") co_return co_await handle_query(service, with, all, r, out);
+  if (word == "sorted") co_return co_await handle_sorted(service, with, all, r, out);
   if (word == "histogram") co_return co_await handle_histogram(service, with, all, r, out);
   if (word == "fields") co_return co_await handle_fields(service, with, all, r, out);
   if (word == "calc") co_return co_await handle_calc(service, with, all, r, out);
@@ -271,6 +292,7 @@ void add_store_routes(http::router& routes, query_service& service, const env::c
   };
   add("/store/query", handle_query, breadth::cluster);
   add("/store/_query", handle_query, breadth::this_node);
+  add("/store/sorted", handle_sorted, breadth::cluster);
   add("/store/histogram", handle_histogram, breadth::cluster);
   add("/store/fields", handle_fields, breadth::cluster);
   add("/store/calc", handle_calc, breadth::cluster);

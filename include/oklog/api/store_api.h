@@ -21,6 +21,9 @@
 //   by=NAME, limit=20      for each value of that field, the highest results first
 //   every, zone, buckets   over time, as above
 //
+// /store/sorted returns the matches with the highest values of a field (query/sort/sort_table.h).
+//   sort=took, limit=20    or took:asc for the lowest
+//
 // /store/patterns groups the matches by their shapes (query/shape_table.h).
 //   sort=rare, limit=100   or frequent, or growth
 //   new_since=1d           only new ones; also a time, a condition, or a value of `version`
@@ -54,6 +57,7 @@ struct count_ask {
   std::size_t values_max = 10;  // of each, in the answer
   bool progress = false;
   pattern_question patterns;  // if lines are counted by their shapes
+  std::uint64_t min_lines = 0;  // See count_report.
 };
 
 // What the routes need of a node. Called on the loop; each answers through `out`.
@@ -63,6 +67,10 @@ class query_service {
   // Returns the log formats of the cluster. The reference stays valid when they change.
   virtual const format_set& formats() const = 0;
   virtual env::awaitable<void> answer_query(query q, breadth b, http::responder& out) = 0;
+  // Fails with `conflict` if a node of the cluster is too old to sort and to compute shares.
+  virtual result<> check_sorting_support(std::string_view feature) const = 0;
+  virtual env::awaitable<void> answer_sorted(query q, sort_request sorting,
+                                             http::responder& out) = 0;
   virtual env::awaitable<void> answer_histogram(query q, count_ask how, http::responder& out) = 0;
   virtual env::awaitable<void> answer_fields(query q, std::uint64_t sample, std::size_t values_max,
                                              http::responder& out) = 0;
@@ -72,8 +80,8 @@ class query_service {
   virtual env::awaitable<result<env::zone_ptr>> find_zone(std::string name) = 0;
 };
 
-// Answers `r` as if its path were "/store/WORD": for "query", "histogram", "fields", "calc" and
-// "patterns". Error: also not_found, for any other word.
+// Answers `r` as if its path were "/store/WORD": for "query", "histogram", "fields", "calc",
+// "sorted" and "patterns". Error: also not_found, for any other word.
 env::awaitable<result<>> answer_store_route(std::string_view word, query_service& service,
                                             const env::clock& clock, const http::request& r,
                                             http::responder& out, list_service* lists = nullptr);

@@ -78,6 +78,9 @@ inline constexpr formats hold_format = 1U << 26;
 inline constexpr formats stopped_erasures_format = 1U << 27;
 // The node supports log formats in queries, alerts, drop rules and erasures. Capability only.
 inline constexpr formats log_formats_format = 1U << 28;
+// Queries can sort by a field and compute shares, and alerts support shares, a minimum number of
+// lines and working hours. Capability only.
+inline constexpr formats sorting_format = 1U << 29;
 // A drop rule can record the parser version (`field_rules`) of its preview. Capability only.
 inline constexpr formats drop_reading_format = 1U << 30;
 // All formats that this version can read. Bits that are not named above are available for use.
@@ -88,7 +91,7 @@ inline constexpr formats all_formats =
     topic_templates_format | drop_format | sites_format | teams_format | calc_alerts_format |
     more_lists_format | rates_by_value_format | output_settings_format | label_context_format |
     stopped_erasures_format | drop_reading_format | alert_controls_format | receivers_format |
-    backup_format | hold_format | log_formats_format;
+    backup_format | hold_format | log_formats_format | sorting_format;
 
 struct abilities {
   formats reads = 0;     // 0 if the node is too old to report its formats.

@@ -36,6 +36,7 @@ struct count_report {
   std::optional<bool> done = std::nullopt;  // True if no further update follows.
   pattern_order order = pattern_order::rare;
   const new_patterns* only_new = nullptr;  // If null, all patterns are shown.
+  std::uint64_t min_lines = 0;             // A calculation ranks smaller groups last.
 };
 
 // Adds column batches to a table. It caches what it has learned about each value's number, so all
@@ -43,6 +44,9 @@ struct count_report {
 class column_sink {
  public:
   virtual ~column_sink() = default;
+  // These enclose the add() calls for one block. end_block() fails if `ids.read` has failed.
+  virtual void begin_block(const block_ids& /*ids*/) {}
+  virtual result<> end_block() { return {}; }
   // REQUIRES: `lines` is not empty.
   virtual void add(std::span<const coded_field> fields, std::span<const std::uint32_t> lines,
                    std::uint32_t span) = 0;

@@ -40,6 +40,7 @@ class calc_table final : public aggregate {
   void add_alike(std::span<const std::vector<std::string_view>> found, std::uint32_t span,
                  std::uint64_t lines) override;
   bool accepts(batch_kind kind) const override {
+    if (groups_.by() && groups_.by()->conditions_need_lines()) return false;
     return kind == batch_kind::groups || kind == batch_kind::columns;
   }
   std::unique_ptr<column_sink> open_columns(group_reader& reader) override;

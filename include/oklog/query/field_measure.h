@@ -2,6 +2,9 @@
 //
 // Numbers and sizes are combined as bytes, while durations are kept separately as seconds. The
 // result uses whichever of the two has more values. The order of adding and merging is irrelevant.
+//
+// Lines without the field are never added. For a condition, a cell therefore counts the lines whose
+// outcome differs from that of such a line (calc_field::met_if_missing).
 #pragma once
 
 #include <cstdint>
@@ -46,7 +49,7 @@ class field_measure {
     double amount = 0;
     std::optional<calc_unit> unit;  // Unset if the value is not a number.
     bool rounded = false;           // True if `amount` and `rest` cannot hold all digits.
-    bool further = false;           // True for each list item after the first.
+    bool further = false;           // If true, the cell does not count it (later list items).
     bool cut = false;               // True if the value may have been truncated.
     std::int32_t rest = 0;          // A 64-bit integer equals `amount` plus `rest`.
     std::uint64_t hash = 0;

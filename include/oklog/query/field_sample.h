@@ -39,6 +39,7 @@ class field_sample {
     explicit seen(field_type t) : type(t), values(1, sampled_values_max) {}
     field_type type;
     value_counts values;
+    std::string_view unit;  // This is "seconds" or "bytes" if all values have such a unit.
     std::uint64_t lines = 0;
     std::uint64_t last_line = 0;
     std::vector<std::string> of_line;  // The field's values in `last_line`.

@@ -15,10 +15,12 @@
 
 #include "oklog/base/result.h"
 #include "oklog/query/fields.h"
+#include "oklog/query/sort/sort_request.h"
 
 namespace oklog {
 
 class entry_list;
+class field_condition;
 
 inline constexpr std::size_t grouping_names_max = 2;
 inline constexpr std::size_t combined_fields_max = 6;  // Per name.
@@ -30,6 +32,9 @@ inline constexpr std::size_t group_values_max = 10'000;  // Array elements.
 inline constexpr std::size_t group_values_bytes_max = std::size_t{96} * 1024;
 inline constexpr std::string_view more_values = "\xff...";
 inline constexpr std::size_t stand_in_hash_bytes = 8;
+// If a measured field has a condition, one of these replaces its values in each line that has any.
+inline constexpr std::string_view condition_met = "1";
+inline constexpr std::string_view condition_unmet = "0";
 
 // Truncates the value to at most `bytes_max` bytes without splitting a UTF-8 character.
 std::string_view cut_value(std::string_view value, std::size_t bytes_max = group_value_bytes_max);
@@ -56,6 +61,24 @@ class grouping {
   // entries that occur in the line, as varints.
   static grouping by_list(std::shared_ptr<const entry_list> list);
 
+  // Measures the field of a parsed request, for sort_table.h.
+  static grouping for_sorting(const sort_request& request, const extraction& extracted);
+
+  // Sets a condition for each measured field, or none where the text is empty. Conditions are
+  // evaluated before values are truncated. Fails with `invalid`.
+  result<> set_conditions(const std::vector<std::string>& texts, bool ignore_case,
+                          const extraction& extracted);
+  std::vector<std::string> condition_texts() const;
+  std::size_t condition_count() const;
+  // Returns true if a condition depends on more than the values of its field.
+  bool conditions_need_lines() const;
+  // Returns the values that are encoded for a line in which asked()[field] has the values `found`.
+  std::span<const std::string_view> encoded_values(std::size_t field,
+                                                   std::span<const std::string_view> found) const {
+    return conditions_[field] && !found.empty() ? test_values(field, found) : found;
+  }
+
+  const std::optional<sort_request>& sorting() const { return sorting_; }
   const std::shared_ptr<const entry_list>& list() const { return list_; }  // Usually null.
   bool is_by_shapes() const { return by_shapes_; }
   // Returns true if the grouping depends on the rules for computing patterns.
@@ -75,11 +98,15 @@ class grouping {
  private:
   friend class group_reader;
   result<> add(const std::string& name, const extraction& extracted);
+  std::span<const std::string_view> test_values(std::size_t field,
+                                                std::span<const std::string_view> found) const;
 
   std::vector<std::string> names_;
   std::vector<std::string> measured_;
   std::vector<field_name> asked_;
   std::vector<field_name> of_text_;  // Like `asked_`, but ignores labels and the topic.
+  std::vector<std::shared_ptr<const field_condition>> conditions_;  // Like `asked_`. Usually null.
+  std::optional<sort_request> sorting_;
   bool by_shapes_ = false;
   std::shared_ptr<const entry_list> list_;
   std::vector<std::size_t> first_field_ = {0};
@@ -92,8 +119,6 @@ class group_reader {
   explicit group_reader(const grouping& by) : by_(by) {}
 
   std::string_view read(const record_origin& origin, std::string_view text);
-  // Returns the encoded values shared by a stream's records, or nullopt if they need the text.
-  std::optional<std::string_view> read_stream(const record_origin& origin);
   std::string_view stand_in(std::string_view text, const record_origin& origin = {});
   // Returns the encoded values of a record whose text was replaced by a stand-in.
   std::string_view read_stand_in(const record_origin& origin, std::string_view stand_in);
@@ -112,6 +137,8 @@ class group_reader {
   std::optional<line_level> level_of_stream(const record_origin& origin);
 
  private:
+  std::span<const std::string_view> find(std::size_t field, const field_name& name,
+                                         const record_origin& origin, std::string_view text);
   void append_entries(std::string_view text);
   void append_places(const record_origin& origin, std::string_view text);
 

@@ -94,10 +94,12 @@ struct count_question {
   std::function<std::unique_ptr<aggregate>(const histogram_axis&)> make_table = {};
   std::shared_ptr<const block_question> of_blocks = {};  // Set if that table is a block_table.
 
-  // `by` may be empty, and `calc` is as calculation.h has it. Error: invalid.
+  // `by` may be empty, and `calc` is as calculation.h has it. `ignore_case` applies to its
+  // conditions. Error: invalid.
   static result<count_question> make(const std::vector<std::string>& by,
                                      const extraction& extracted,
-                                     std::optional<std::string_view> calc = std::nullopt);
+                                     std::optional<std::string_view> calc = std::nullopt,
+                                     bool ignore_case = false);
 };
 
 class time_histogram {
@@ -165,7 +167,7 @@ class time_histogram {
 
  private:
   std::unique_ptr<aggregate> choose_table() const;
-  void add_columns(std::span<const match_total> totals, const column_batch& columns);
+  result<> add_columns(std::span<const match_total> totals, const column_batch& columns);
   bool unpack(bytes_reader& in);
   void count(std::string_view topic, std::uint32_t bucket, std::uint64_t matches);
 

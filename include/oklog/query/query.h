@@ -17,6 +17,7 @@
 namespace oklog {
 
 class erased_records;
+class id_set;
 class sought_shapes;
 
 enum class output_format { text, json, raw, csv };
@@ -67,6 +68,8 @@ struct query {
   std::string format_name;
   // A hint: lines that tell nothing about these shapes may be left out. Usually null.
   std::shared_ptr<const sought_shapes> sought;
+  // If set, only records with these IDs match. Such a query must list its matches, not count them.
+  std::shared_ptr<const id_set> only_ids;
   // Records that no answer may have (rule E5). It is no parameter: each node sets its own list
   // before it reads. Null: none.
   std::shared_ptr<const erased_records> erased;

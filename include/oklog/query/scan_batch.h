@@ -3,11 +3,14 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string_view>
 #include <variant>
+#include <vector>
 
+#include "oklog/base/result.h"
 #include "oklog/query/level.h"
 #include "oklog/query/value_dictionary.h"
 #include "oklog/record/record.h"
@@ -51,9 +54,15 @@ struct coded_field {
   std::span<const counted_value> counted;
   std::span<const std::string_view> loose;
 };
+// Provides the exact IDs of a block's lines, which are slow to decode.
+struct block_ids {
+  ulid lowest;
+  std::function<result<std::vector<ulid>>()> read;  // Returns the ID of each line of the block.
+};
 struct column_batch {
   std::span<const coded_field> fields;
   std::span<const std::uint32_t> lines;  // Ascending. The batch's totals divide them into buckets.
+  block_ids ids = {};
 };
 
 // Lines that have the same pattern and lie in the same time bucket.

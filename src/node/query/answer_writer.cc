@@ -81,7 +81,8 @@ env::awaitable<void> lines_writer::end(const coverage& covered, const query_stat
                                        result<> sent) {
   query_stats shown = shown_stats(q_, stats);
   // Browsers do not show trailers, and proxies drop them.
-  const std::string summary = to_json(covered, shown) + "\n";
+  std::string summary = to_json(covered, shown) + "\n";
+  summary.insert(summary.rfind('}'), summary_members());
   if (sent && q_.summary_line) sent = co_await out().write(summary);
   if (!sent) {
     out().abort();

@@ -75,9 +75,15 @@ class answer_writer : public stream_writer {
   // Sends the summary. If `sent` is an error, aborts the response instead.
   virtual env::awaitable<void> end(const coverage& covered, const query_stats& stats,
                                    result<> sent) = 0;
+  // Adds a member such as `"name":1` to the summary line of a response that has lines.
+  void extend_summary(const std::string& member) { summary_members_ += "," + member; }
+
+ protected:
+  const std::string& summary_members() const { return summary_members_; }
 
  private:
   http::responder& out_;
+  std::string summary_members_;
 };
 
 // Builds the heartbeats of a stream of frames. The first one marks the end of the history.

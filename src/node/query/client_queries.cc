@@ -6,7 +6,10 @@
 #include "node/query/cost_round.h"
 #include "node/query/look_back.h"
 #include "node/query/send_matches.h"
+#include "node/query/sorted_answer.h"
 #include "oklog/base/json.h"
+#include "oklog/cluster/abilities.h"
+#include "oklog/cluster/node_name.h"
 #include "oklog/query/field_sample.h"
 #include "oklog/query/record_writer.h"
 
@@ -26,6 +29,26 @@ client_queries::client_queries(env::environment env, local_data& local,
 env::awaitable<void> client_queries::answer_query(query q, api::breadth b, http::responder& out) {
   const auto to = make_lines_writer(out, q, answer_writer::length::whole, env_.clock);
   co_await answer(q, b, *to);
+}
+
+result<> client_queries::check_sorting_support(std::string_view feature) const {
+  for (const cluster::member& m : members_.others()) {
+    if (m.state == cluster::state::left) continue;
+    if (cluster::keeps_up(cluster::abilities_of(m.data).reads, cluster::sorting_format)) continue;
+    return fail(errc::conflict, "node " + describe_member(m) +
+                                    " runs an older version that does not support " +
+                                    std::string(feature) + ". Upgrade all nodes first");
+  }
+  return {};
+}
+
+env::awaitable<void> client_queries::answer_sorted(query q, sort_request sorting,
+                                                   http::responder& out) {
+  const auto pass = co_await slots_.admit_query(out);
+  if (!pass) co_return;
+  const auto to = make_lines_writer(out, q, answer_writer::length::whole, env_.clock);
+  sorted_answer sorted(env_.clock, matches_, slots_.tables(), pass->bytes(), *to);
+  co_await sorted.send(std::move(q), std::move(sorting));
 }
 
 env::awaitable<void> client_queries::answer_records(query q, http::responder& out) {
@@ -77,7 +100,8 @@ env::awaitable<std::string> render_counts(env::scheduler& loop, const query& q,
   const query_stats stats = shown_stats(q, matches.stats());
   const time_histogram* const pending = matches.pending_counts();
   const std::optional<bool> state = how.progress ? std::optional(done) : std::nullopt;
-  const count_report report{how.values_max, how.over_time, state, how.patterns.order, only_new};
+  count_report report{how.values_max, how.over_time, state, how.patterns.order, only_new};
+  report.min_lines = how.min_lines;
   const auto line_of = [&](const time_histogram& all) {
     return to_json(all, covered, stats, report) + "\n";
   };
@@ -245,6 +269,12 @@ env::awaitable<void> client_queries::answer_fields(query q, std::uint64_t sample
   q.labels = true;
   const auto pass = co_await slots_.admit_query(out);
   if (!pass) co_return;
+  set_count_headers(q, api::count_ask(), out);
+  if (q.summary_line) {
+    out.say_while_silent("\n");
+    const result<> begun = co_await out.begin(200);
+    if (!begun) co_return;
+  }
   const auto matches = matches_.read(q, match_form(), pass->bytes());
   co_await matches->open();
   field_sample fields(q.extracted.formats());
@@ -264,10 +294,7 @@ env::awaitable<void> client_queries::answer_fields(query q, std::uint64_t sample
   const coverage covered = matches->covered();
   const auto render = [&] { return fields.to_json(covered, sample, values_max); };
   const std::string body = co_await env::offload(env_.loop, render);
-  out.set("Content-Type", "application/json");
-  out.set("Cache-Control", "no-store");
-  if (q.has_search) out.set(search_header, "1");
-  (void)co_await out.send(200, body);
+  co_await send_counts(out, body, false, covered.state);
 }
 
 env::awaitable<result<env::zone_ptr>> client_queries::find_zone(std::string name) {

@@ -19,6 +19,8 @@ class client_queries final : public api::query_service, public api::records_serv
 
   const format_set& formats() const override { return local_.formats(); }
   env::awaitable<void> answer_query(query q, api::breadth b, http::responder& out) override;
+  result<> check_sorting_support(std::string_view feature) const override;
+  env::awaitable<void> answer_sorted(query q, sort_request sorting, http::responder& out) override;
   env::awaitable<void> answer_histogram(query q, api::count_ask how, http::responder& out) override;
   env::awaitable<void> answer_fields(query q, std::uint64_t sample, std::size_t values_max,
                                      http::responder& out) override;

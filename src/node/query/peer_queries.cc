@@ -290,7 +290,7 @@ env::awaitable<void> peer_queries::answer_part(api::part_ask what, api::half h,
   if (what.by) {
     first.field_rules = field_rules;
     first.shape_rules = shape_rules;
-    first.measured = what.by->measured().size();
+    first.measured = what.by->measured().size() + what.by->condition_count();
   }
   if (what.counted().series) {
     first.field_rules = field_rules;

@@ -15,6 +15,7 @@ const char* logged_kind(const time_histogram* counts) {
   if (counts == nullptr) return "lines";
   const count_question& asked = counts->question();
   if (asked.calc) return "calc";
+  if (asked.fields && asked.fields->sorting()) return "sort";
   if (asked.fields && asked.fields->is_by_shapes()) return "patterns";
   if (asked.fields && asked.fields->list()) return "list";
   if (counts->axis().buckets > 1) return "histogram";

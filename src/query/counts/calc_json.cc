@@ -34,6 +34,7 @@ ordered_json functions_json(const calc_table& table, bool exact) {
     ordered_json one{{"name", f.text}};
     const calc_unit unit = f.kind >= calc_kind::sum ? table.field(f.field).unit() : calc_unit::none;
     if (unit != calc_unit::none) one["unit"] = unit == calc_unit::bytes ? "bytes" : "seconds";
+    if (f.kind == calc_kind::percent) one["unit"] = "percent";
     one["exact"] = exact;
     all.push_back(std::move(one));
   }
@@ -48,6 +49,8 @@ ordered_json measured_fields_json(const calc_table& table) {
                    {"values", field.values()},
                    {"not_numbers", field.not_numbers()},
                    {"other_units", field.other_units()}});
+    const std::string& condition = table.calc()->fields()[i].condition;
+    if (!condition.empty()) all.back()["condition"] = condition;
     if (field.any_cut()) all.back()["cut"] = true;
   }
   return all;
@@ -96,7 +99,7 @@ std::string calc_table::to_json(const time_histogram& h, const coverage& c, cons
   ordered_json functions = functions_json(*this, lines_in_part_ == 0);
   ordered_json rows = ordered_json::array();
   for (const calc_row& row :
-       grouped ? rows_of_groups(*this, report.shown_max) : rows_of_spans(*this, spans_)) {
+       grouped ? rows_of_groups(*this, report) : rows_of_spans(*this, spans_)) {
     rows.push_back(calc_row_json(h, row, report.over_time, functions));
   }
   j["functions"] = std::move(functions);

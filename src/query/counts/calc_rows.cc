@@ -15,7 +15,8 @@ struct ranked_group {
 };
 
 // Returns all groups, of which only the first `ranked` are sorted.
-std::vector<ranked_group> rank_groups(const calc_table& table, std::size_t ranked) {
+std::vector<ranked_group> rank_groups(const calc_table& table, std::size_t ranked,
+                                      std::uint64_t min_lines) {
   std::vector<ranked_group> groups;
   value_dictionary values;
   for (std::uint32_t cell = 0; cell < table.cells(); ++cell) {
@@ -27,8 +28,8 @@ std::vector<ranked_group> rank_groups(const calc_table& table, std::size_t ranke
   }
   for (ranked_group& g : groups) {
     const calc_value first = table.result_of(table.calc()->functions().front(), g.cells, 1);
-    g.result = {first.number, first.rest};
     g.lines = table.lines_in(g.cells);
+    if (g.lines >= min_lines) g.result = {first.number, first.rest};
   }
   const auto end = groups.begin() + static_cast<std::ptrdiff_t>(std::min(ranked, groups.size()));
   std::partial_sort(groups.begin(), end, groups.end(), [](const auto& a, const auto& b) {
@@ -48,7 +49,8 @@ std::vector<calc_row> rows_of_spans(const calc_table& table, std::uint32_t spans
   return rows;
 }
 
-std::vector<calc_row> rows_of_groups(const calc_table& table, std::size_t groups_max) {
+std::vector<calc_row> rows_of_groups(const calc_table& table, const count_report& report) {
+  const std::size_t groups_max = report.shown_max;
   std::map<std::tuple<std::uint32_t, calc_row::kind, std::size_t>, calc_row> ordered;
   const auto place = [&](std::uint32_t cell, calc_row::kind is, std::size_t rank) -> calc_row& {
     calc_row& row = ordered[{table.span_of(cell), is, rank}];
@@ -57,7 +59,7 @@ std::vector<calc_row> rows_of_groups(const calc_table& table, std::size_t groups
     row.cells.push_back(cell);
     return row;
   };
-  const std::vector<ranked_group> groups = rank_groups(table, groups_max);
+  const std::vector<ranked_group> groups = rank_groups(table, groups_max, report.min_lines);
   for (std::size_t rank = 0; rank < groups.size(); ++rank) {
     for (const std::uint32_t cell : groups[rank].cells) {
       if (rank < groups_max) {

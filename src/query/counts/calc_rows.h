@@ -20,9 +20,9 @@ struct calc_row {
 // Returns one row for each time bucket, including empty ones. This is used for ungrouped lines.
 std::vector<calc_row> rows_of_spans(const calc_table& table, std::uint32_t spans);
 
-// Returns a row for each non-empty group in each time bucket. The top `groups_max` groups come
+// Returns a row for each non-empty group in each time bucket. The top `shown_max` groups come
 // first, ranked by the first function over the whole range. They are followed by one row for all
 // other groups and one for the lines without the field.
-std::vector<calc_row> rows_of_groups(const calc_table& table, std::size_t groups_max);
+std::vector<calc_row> rows_of_groups(const calc_table& table, const count_report& report);
 
 }  // namespace oklog

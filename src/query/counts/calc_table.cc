@@ -137,7 +137,13 @@ calc_value calc_table::result_of(const calc_function& f, std::span<const std::ui
                                  double seconds) const {
   if (f.kind == calc_kind::lines) return {static_cast<double>(lines_in(cells))};
   if (f.kind == calc_kind::rate) return {static_cast<double>(lines_in(cells)) / seconds};
-  return fields_[f.field].result_of(f, cells);
+  const calc_value value = fields_[f.field].result_of(f, cells);
+  if (f.condition.empty()) return value;
+  const auto lines = static_cast<double>(lines_in(cells));
+  const double met =
+      calc_->fields()[f.field].met_if_missing ? lines - *value.number : *value.number;
+  if (f.kind == calc_kind::matching) return {met};
+  return lines > 0 ? calc_value{100 * met / lines} : calc_value();
 }
 
 void calc_table::pack(std::string& out) const {

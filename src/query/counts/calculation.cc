@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "oklog/base/text.h"
+#include "oklog/query/field_condition.h"
 #include "oklog/query/grouping.h"
 #include "oklog/query/terminal.h"
 
@@ -13,20 +14,28 @@ namespace oklog {
 namespace {
 
 constexpr const char* known_functions =
-    "expected count, rate, count(distinct NAME), or one of sum, avg, min, max, p50 to p99.9 with a "
-    "field, such as p95(duration_ms)";
+    "expected count, rate, count(distinct NAME), count(CONDITION), percent(CONDITION), or one of "
+    "sum, avg, min, max, p50 to p99.9 with a field, such as p95(duration_ms)";
 
-// Splits at the commas that are neither in quotes nor in parentheses.
+// Splits at the commas that are neither in quotes nor in parentheses. The value of a condition
+// may contain nested parentheses, and a backslash there escapes the next character.
 std::vector<std::string_view> split_functions(std::string_view text) {
   std::vector<std::string_view> all;
   bool quoted = false;
-  bool open = false;
+  bool in_value = false;
+  int depth = 0;
   std::size_t begin = 0;
   for (std::size_t i = 0; i < text.size(); ++i) {
+    if (in_value && text[i] == '\\') {
+      ++i;
+      continue;
+    }
     if (text[i] == '"') quoted = !quoted;
     if (quoted) continue;
-    if (text[i] == '(' || text[i] == ')') open = text[i] == '(';
-    if (text[i] != ',' || open) continue;
+    if (text[i] == '(') ++depth;
+    if (text[i] == ')') --depth;
+    in_value = depth > 0 && (in_value || text[i] == '=' || text[i] == '~');
+    if (text[i] != ',' || depth > 0) continue;
     all.push_back(trim(text.substr(begin, i - begin)));
     begin = i + 1;
   }
@@ -89,8 +98,8 @@ result<calculation> calculation::parse(std::string_view text) {
     if (!added) return with_context(excerpt(part), added.error());
   }
   if (all.fields_.size() > measured_names_max) {
-    return fail(errc::invalid,
-                "a calculation can use at most " + std::to_string(measured_names_max) + " fields");
+    return fail(errc::invalid, "a calculation can use at most " +
+                                   std::to_string(measured_names_max) + " fields and conditions");
   }
   return all;
 }
@@ -107,6 +116,15 @@ result<> calculation::add(std::string_view text) {
     functions_.push_back(std::move(f));
     return {};
   }
+  const bool has_operator = !split_condition(inside).op.empty();
+  if (word == "percent" && !has_operator) {
+    return fail(errc::invalid, "expected a condition with an operator, as in percent(status>=500)");
+  }
+  if (has_operator && (word == "count" || word == "percent")) {
+    f.kind = word == "count" ? calc_kind::matching : calc_kind::percent;
+    f.condition = inside;
+    return add_condition(std::move(f));
+  }
   const std::optional<calc_kind> kind = kind_with_field(word);
   if (!kind) return fail(errc::invalid, known_functions);
   f.kind = *kind;
@@ -117,13 +135,31 @@ result<> calculation::add(std::string_view text) {
     inside = trim(inside.substr(distinct.size() - 1));
   }
   TRY_LET(const std::string_view name, parse_argument(inside));
-  f.field = need_field(name, f.kind);
+  f.field = need_field(name, f);
   functions_.push_back(std::move(f));
   return {};
 }
 
-std::size_t calculation::need_field(std::string_view name, calc_kind kind) {
-  auto at = std::ranges::find(fields_, name, &calc_field::name);
+result<> calculation::add_condition(calc_function f) {
+  // An unclosed parenthesis or quote would make the following functions part of the value.
+  if (split_functions(f.text + ",").size() != 2) {
+    return fail(errc::invalid,
+                "the parentheses and quotes in a condition must be balanced. To match a single "
+                "one, use a regular expression and put a backslash before the character");
+  }
+  TRY_LET(const field_condition condition, field_condition::make(f.condition, false));
+  f.field = need_field(split_condition(f.condition).name, f);
+  fields_[f.field].condition = f.condition;
+  fields_[f.field].met_if_missing = condition.holds(field_values()) == truth::yes;
+  functions_.push_back(std::move(f));
+  return {};
+}
+
+std::size_t calculation::need_field(std::string_view name, const calc_function& f) {
+  const calc_kind kind = f.kind;
+  auto at = std::ranges::find_if(fields_, [&](const calc_field& field) {
+    return field.name == name && field.condition == f.condition;
+  });
   if (at == fields_.end()) at = fields_.insert(at, {std::string(name)});
   at->numbers = at->numbers || kind >= calc_kind::sum;
   at->sum = at->sum || kind == calc_kind::sum || kind == calc_kind::avg;
@@ -137,6 +173,13 @@ std::vector<std::string> calculation::field_names() const {
   names.reserve(fields_.size());
   for (const calc_field& f : fields_) names.push_back(f.name);
   return names;
+}
+
+std::vector<std::string> calculation::conditions() const {
+  std::vector<std::string> texts;
+  texts.reserve(fields_.size());
+  for (const calc_field& f : fields_) texts.push_back(f.condition);
+  return texts;
 }
 
 bool calculation::has(calc_kind kind) const {

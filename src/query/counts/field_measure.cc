@@ -72,6 +72,9 @@ bool unpack_rest(bytes_reader& in, std::int32_t& rest) {
 void field_measure::parse(std::string_view value, std::vector<parsed>& to) const {
   to.emplace_back().hash = wanted_.distinct ? xxh3_64(value) : 0;
   to.back().cut = may_be_cut(value);
+  if (!wanted_.condition.empty()) {
+    to.back().further = (value == condition_met) == wanted_.met_if_missing;
+  }
   if (!wanted_.numbers || to.back().cut) return;
   if (const std::optional<quantity> q = quantity_of(value)) return set_quantity(to.back(), *q);
   const std::vector<quantity> items = listed_quantities(value);
@@ -256,7 +259,7 @@ calc_value field_measure::distinct_in(std::span<const std::uint32_t> cells) cons
 calc_value field_measure::result_of(const calc_function& f,
                                     std::span<const std::uint32_t> cells) const {
   if (f.kind == calc_kind::distinct) return distinct_in(cells);
-  if (f.kind == calc_kind::values) {
+  if (f.kind == calc_kind::values || !f.condition.empty()) {
     std::uint64_t count = 0;
     for (const std::uint32_t cell : cells) count += values_of_[cell];
     return {static_cast<double>(count)};

@@ -7,6 +7,7 @@
 #include "oklog/query/line_costs.h"
 #include "oklog/query/record_cells.h"
 #include "oklog/record/pushed_labels.h"
+#include "query/fields/quantity.h"
 
 namespace oklog {
 namespace {
@@ -28,6 +29,12 @@ const char* type_text(field_type type) {
   return "text";
 }
 
+std::string_view unit_of_value(std::string_view value) {
+  const std::optional<quantity> q = quantity_of(value);
+  if (q && q->kind == quantity_kind::duration) return "seconds";
+  return q && q->kind == quantity_kind::size ? "bytes" : "";
+}
+
 }  // namespace
 
 // A line with an array counts once for the array's name, and once for each distinct element.
@@ -41,9 +48,11 @@ void field_sample::add(std::string_view name, std::string_view value, field_type
       return;
     }
     at = names_.emplace(name, type).first;
+    at->second.unit = unit_of_value(value);
   }
   seen& s = at->second;
   if (s.type != type) s.type = field_type::text;
+  if (!s.unit.empty() && s.unit != unit_of_value(value)) s.unit = {};
   if (s.last_line != lines_) {
     s.last_line = lines_;
     s.of_line.clear();
@@ -109,6 +118,7 @@ std::string field_sample::to_json(const coverage& c, std::uint64_t of,
                       {"type", type_text(name->second.type)},
                       {"lines", name->second.lines},
                       {"values", std::move(values)}});
+    if (!name->second.unit.empty()) fields.back()["unit"] = name->second.unit;
   }
   ordered_json j;
   j["fields"] = std::move(fields);

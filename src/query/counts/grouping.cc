@@ -6,6 +6,7 @@
 #include "oklog/base/hash.h"
 #include "oklog/query/csv_columns.h"
 #include "oklog/query/entry_list.h"
+#include "oklog/query/field_condition.h"
 #include "oklog/query/line_groups.h"
 #include "oklog/query/shape_table.h"
 #include "query/counts/array_places.h"
@@ -26,6 +27,15 @@ void take_values(bytes_reader& parts, std::vector<std::string_view>& into) {
 
 std::string_view outermost_name(const field_name& field) {
   return std::string_view(field.name()).substr(0, field.name().find('.'));
+}
+
+std::span<const std::string_view> verdict_values(truth holds) {
+  return {holds == truth::yes ? &condition_met : &condition_unmet, 1};
+}
+
+// Such a condition also matches the former name of the stream's service.
+bool tests_service(const std::shared_ptr<const field_condition>& condition) {
+  return condition && condition->name().name() == service_name_label;
 }
 
 line_level level_in(const field_values& found) {
@@ -83,6 +93,50 @@ grouping grouping::by_list(list_ptr list) {
   return by;
 }
 
+grouping grouping::for_sorting(const sort_request& request, const extraction& extracted) {
+  grouping sorted = *make({}, extracted, {request.field});
+  sorted.sorting_ = request;
+  return sorted;
+}
+
+result<> grouping::set_conditions(const std::vector<std::string>& texts, bool ignore_case,
+                                  const extraction& extracted) {
+  if (texts.size() != measured_.size()) {
+    return fail(errc::invalid, "the conditions do not match the measured fields");
+  }
+  for (std::size_t i = 0; i < texts.size(); ++i) {
+    if (texts[i].empty()) continue;
+    TRY_LET(field_condition condition, field_condition::make(texts[i], ignore_case, extracted));
+    const std::size_t field = first_field_.back() + i;
+    asked_[field] = condition.name();
+    of_text_[field].set_shape_form(condition.name().shape_form());
+    conditions_[field] = std::make_shared<const field_condition>(std::move(condition));
+  }
+  return {};
+}
+
+std::vector<std::string> grouping::condition_texts() const {
+  std::vector<std::string> texts;
+  for (const auto& condition : std::span(conditions_).last(measured_.size())) {
+    texts.push_back(condition ? condition->text() : "");
+  }
+  return texts;
+}
+
+std::size_t grouping::condition_count() const {
+  const auto unset = std::count(conditions_.begin(), conditions_.end(), nullptr);
+  return conditions_.size() - static_cast<std::size_t>(unset);
+}
+
+bool grouping::conditions_need_lines() const {
+  return std::ranges::any_of(conditions_, tests_service);
+}
+
+std::span<const std::string_view> grouping::test_values(
+    std::size_t field, std::span<const std::string_view> found) const {
+  return verdict_values(conditions_[field]->holds({truth::yes, found}));
+}
+
 bool grouping::asks_patterns() const {
   return std::ranges::any_of(asked_, &field_name::is_pattern);
 }
@@ -96,6 +150,7 @@ result<> grouping::add(const std::string& name, const extraction& extracted) {
   const field_name& asked = asked_.emplace_back(name, extracted);
   const bool both = asked.asks_text() && asked.asks_labels();
   of_text_.push_back(both ? field_name("text." + asked.name()) : asked);
+  conditions_.emplace_back();
   return {};
 }
 
@@ -103,6 +158,7 @@ bool grouping::needs_places(std::uint32_t arrays) const {
   if (arrays == 0 || by_shapes_) return false;
   for (std::size_t a = 0; a < first_field_.back(); ++a) {
     for (std::size_t b = a + 1; b < asked_.size(); ++b) {
+      if (conditions_[b]) continue;  // A condition applies to the whole line.
       const std::uint32_t several = (arrays >> a & 1) + (arrays >> b & 1);
       if (several == 2) return true;
       if (several == 1 && outermost_name(asked_[a]) == outermost_name(asked_[b])) return true;
@@ -128,11 +184,26 @@ bool append_values(std::string& groups, std::span<const std::string_view> found)
   return whole;
 }
 
+// `name` is the field itself, or its variant that reads only the text.
+std::span<const std::string_view> group_reader::find(std::size_t field, const field_name& name,
+                                                     const record_origin& origin,
+                                                     std::string_view text) {
+  const std::span<const std::string_view> found = fields_.find(name, origin, text).values;
+  const auto& condition = by_.conditions_[field];
+  if (!condition) return found;
+  if (found.empty()) {
+    const bool is_heading = condition->negated() && fields_.is_heading_of(name, origin, text);
+    return is_heading ? verdict_values(truth::no) : no_values;
+  }
+  if (tests_service(condition)) return verdict_values(condition->holds(fields_, origin, text));
+  return by_.test_values(field, found);
+}
+
 std::string_view group_reader::read(const record_origin& origin, std::string_view text) {
   groups_.clear();
   std::uint32_t arrays = 0;
   for (std::size_t i = 0; i < by_.asked_.size(); ++i) {
-    const auto values = fields_.find(by_.asked_[i], origin, text).values;
+    const auto values = find(i, by_.asked_[i], origin, text);
     if (values.size() > 1) arrays |= 1U << i;
     append_values(groups_, values);
   }
@@ -144,8 +215,10 @@ std::string_view group_reader::read(const record_origin& origin, std::string_vie
 void group_reader::append_places(const record_origin& origin, std::string_view text) {
   constexpr std::size_t bytes_max = std::size_t{1} << 20;
   array_places places(text);
-  for (const field_name& name : by_.asked_) {
-    const bool is_stated = name.asks_text() && !name.is_pattern() && name.extracted() == nullptr;
+  for (std::size_t i = 0; i < by_.asked_.size(); ++i) {
+    const field_name& name = by_.asked_[i];
+    const bool is_stated = name.asks_text() && !name.is_pattern() && name.extracted() == nullptr &&
+                           !by_.conditions_[i];
     const bool wanted =
         is_stated && groups_.size() < bytes_max && fields_.find(name, origin).there != truth::yes;
     append_values(groups_, wanted ? places.of(name.name()) : no_values);
@@ -155,17 +228,6 @@ void group_reader::append_places(const record_origin& origin, std::string_view t
 void group_reader::append_entries(std::string_view text) {
   by_.list_->find_all(text, entries_);
   for (const std::uint32_t entry : entries_) put_varint(groups_, entry);
-}
-
-std::optional<std::string_view> group_reader::read_stream(const record_origin& origin) {
-  if (by_.list_) return std::nullopt;
-  groups_.clear();
-  for (const field_name& name : by_.asked_) {
-    const field_values found = fields_.find(name, origin);
-    if (found.there != truth::yes) return std::nullopt;
-    append_values(groups_, found.values);
-  }
-  return groups_;
 }
 
 std::string_view group_reader::stand_in(std::string_view text, const record_origin& origin) {
@@ -181,7 +243,7 @@ std::string_view group_reader::stand_in(std::string_view text, const record_orig
     const field_name& name =
         has_format || (columns && !asked.is_pattern()) ? asked : by_.of_text_[i];
     const auto values =
-        name.asks_text() ? fields_.find(name, has_format ? origin : from, text).values : no_values;
+        name.asks_text() ? find(i, name, has_format ? origin : from, text) : no_values;
     if (values.size() > 1) arrays |= 1U << i;
     append_values(groups_, values);
   }
@@ -204,6 +266,10 @@ std::string_view group_reader::read_stand_in(const record_origin& origin,
     const auto service = of_text_.empty() ? by_.asked_[i].fallback(origin) : std::nullopt;
     if (service) of_text_.push_back(*service);
     const field_values of_stream = fields_.find(by_.asked_[i], origin);
+    if (by_.conditions_[i] && (service || of_stream.there == truth::yes)) {
+      append_values(groups_, find(i, by_.asked_[i], origin, ""));
+      continue;
+    }
     append_values(groups_, of_stream.there == truth::yes ? of_stream.values : of_text_);
   }
   if (by_.by_shapes_ || by_.list_) groups_.append(parts.take(parts.left()));

@@ -9,6 +9,7 @@
 #include "oklog/query/record_writer.h"
 #include "oklog/query/series_counts.h"
 #include "oklog/query/shape_table.h"
+#include "oklog/query/sort/sort_table.h"
 #include "oklog/query/tally.h"
 #include "oklog/record/topic.h"
 #include "query/counts/packed_counts.h"
@@ -28,7 +29,8 @@ ordered_json in_all_json(const time_histogram& h, std::size_t values_max);
 
 result<count_question> count_question::make(const std::vector<std::string>& by,
                                             const extraction& extracted,
-                                            std::optional<std::string_view> calc) {
+                                            std::optional<std::string_view> calc,
+                                            bool ignore_case) {
   count_question asked;
   std::vector<std::string> measured;
   if (calc) {
@@ -41,6 +43,9 @@ result<count_question> count_question::make(const std::vector<std::string>& by,
   }
   if (by.empty() && measured.empty()) return asked;
   TRY_LET(grouping fields, grouping::make(by, extracted, measured));
+  if (asked.calc) {
+    TRY(fields.set_conditions(asked.calc->conditions(), ignore_case, extracted));
+  }
   asked.fields = std::make_shared<const grouping>(std::move(fields));
   return asked;
 }
@@ -61,6 +66,7 @@ std::unique_ptr<aggregate> time_histogram::choose_table() const {
   if (asked_.series) return std::make_unique<series_counts>(asked_.series, asked_.memory);
   if (fields && fields->is_by_shapes()) return std::make_unique<shape_table>(spans);
   if (fields && fields->list()) return std::make_unique<sightings>(fields->list());
+  if (fields && fields->sorting()) return std::make_unique<sort_table>(*fields->sorting());
   if (asked_.calc) return std::make_unique<calc_table>(asked_.calc, fields, spans);
   return fields ? std::make_unique<tally>(fields, spans) : nullptr;
 }
@@ -75,7 +81,7 @@ result<> time_histogram::add(const scan_batch& matches) {
     for (const group_lines& g : *groups)
       table_->add_alike(reader_->split(g.groups), g.span, g.lines);
   } else if (const auto* const columns = std::get_if<column_batch>(&details)) {
-    add_columns(matches.totals, *columns);
+    TRY(add_columns(matches.totals, *columns));
   } else if (const auto* const patterns = std::get_if<pattern_batch>(&details)) {
     if (table_) table_->add_patterns(*patterns);
   } else if (const auto* const samples = std::get_if<sample_batch>(&details)) {
@@ -87,14 +93,17 @@ result<> time_histogram::add(const scan_batch& matches) {
   return {};
 }
 
-void time_histogram::add_columns(std::span<const match_total> totals, const column_batch& columns) {
-  if (columns.fields.empty()) return;
+result<> time_histogram::add_columns(std::span<const match_total> totals,
+                                     const column_batch& columns) {
+  if (columns.fields.empty()) return {};
   if (!columns_) columns_ = table_->open_columns(*reader_);
+  columns_->begin_block(columns.ids);
   std::span<const std::uint32_t> rest = columns.lines;
   for (const match_total& t : totals) {
     if (t.lines > 0) columns_->add(columns.fields, rest.first(t.lines), t.span);
     rest = rest.subspan(t.lines);
   }
+  return columns_->end_block();
 }
 
 void time_histogram::flush_columns() {

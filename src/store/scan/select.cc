@@ -4,6 +4,7 @@
 #include <set>
 
 #include "oklog/query/search_filter.h"
+#include "oklog/query/sort/id_set.h"
 #include "oklog/segment/filter_reader.h"
 #include "oklog/store/filter_question.h"
 #include "oklog/store/segment_erasure.h"
@@ -56,6 +57,13 @@ id_parts id_parts_of(const needed& literals) {
   const auto short_parts = static_cast<std::size_t>(std::ranges::count_if(parts, is_short));
   if (parts.empty() || short_parts > short_parts_max) return nullptr;
   return std::make_shared<const std::vector<std::string>>(parts.begin(), parts.end());
+}
+
+bool may_have_listed_id(const store_block& block, const id_set& listed) {
+  const auto has_stream = [&block](const ulid& id) {
+    return !block.streams || std::ranges::binary_search(*block.streams, id.stream());
+  };
+  return std::ranges::any_of(listed.within(block.header.min, block.header.max), has_stream);
 }
 
 struct file_visit {
@@ -199,7 +207,8 @@ block_set file_selector::state::blocks_in_range(const store_footer& f) {
     const store_block& b = f.blocks[i];
     if (i == 0 || b.topic != f.blocks[i - 1].topic)
       wanted_topic = q_.wants_topic(f.topics[b.topic]);
-    if (b.header.max < q_.from || q_.to < b.header.min) {
+    if (b.header.max < q_.from || q_.to < b.header.min ||
+        (q_.only_ids && !may_have_listed_id(b, *q_.only_ids))) {
       ++out_.stats.blocks_skipped_time;
     } else if (!wanted_topic || (q_.erased && is_closed_block(f, b, *q_.erased))) {
       ++out_.stats.blocks_skipped_topic;

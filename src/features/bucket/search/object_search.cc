@@ -7,6 +7,7 @@
 #include "features/bucket/search/cost_search.h"
 #include "features/bucket/search/near_search.h"
 #include "features/bucket/search/span_planner.h"
+#include "oklog/query/sort/id_set.h"
 
 namespace oklog::bucket {
 namespace {
@@ -29,6 +30,7 @@ std::vector<object_ptr> objects_of_topics(const query& q, std::vector<object_ptr
 std::vector<object_ptr> objects_of_time(const query& q, std::vector<object_ptr> objects) {
   std::erase_if(objects, [&q](const object_ptr& object) {
     const id_range ids = ids_of(*object);
+    if (q.only_ids && q.only_ids->within(ids.min, ids.max).empty()) return true;
     return ids.max < q.from || q.to < ids.min;
   });
   return objects;

@@ -215,6 +215,7 @@ tool count_lines_tool() {
                {"by", "The fields to group by, such as `host`, `level` or `status,path`."},
                {"calc",
                 "Comma-separated functions: `count` (default), `rate` (lines per second), "
+                "`count(status>=500)`, `percent(status>=500)`, "
                 "`count(distinct user)`, and `sum`, `avg`, `min`, `max` or `p50` to `p99.9` of a "
                 "field, as in `p95(took), count`."},
                {"extract",

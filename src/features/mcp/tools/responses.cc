@@ -52,6 +52,7 @@ result<found_lines> read_lines(const http::held_response& response) {
     const json row = parse_json(text);
     if (row.contains("coverage")) {
       TRY_LET(found.covered, read_coverage(row));
+      found.sorted = member_in(row, "sorted");
       return found;
     }
     TRY_LET(found_line line, read_found_line(row));

@@ -34,6 +34,7 @@ struct found_line {
 struct found_lines {
   std::vector<found_line> lines;
   coverage covered;  // A truncated response has no summary, so it counts as partial.
+  json sorted;       // The report of /store/sorted, or null.
 };
 
 // Parses a response of /store/query with format=json and summary=1. Fails if it ended early.

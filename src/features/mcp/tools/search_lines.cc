@@ -1,7 +1,9 @@
-// Implements the search_lines tool on top of /store/query.
+// Implements the search_lines tool on top of /store/query and /store/sorted.
 #include "features/mcp/tools/line_rows.h"
 #include "features/mcp/tools/suggestions.h"
 #include "features/mcp/tools/tool.h"
+#include "features/mcp/tools/untrusted_text.h"
+#include "oklog/query/sort/sort_table.h"
 
 namespace oklog::mcp {
 namespace {
@@ -14,7 +16,16 @@ result<http::target> ask_for_lines(const tool_call& call) {
   http::target asked{"/store/query", call.lines.as_parameters()};
   // Request one extra line to find out whether there is a next page and where it begins.
   asked.query.push_back({"limit", std::to_string(call.given.number("limit") + 1)});
-  asked.query.push_back({"order", wants_newest(call) ? "desc" : "asc"});
+  if (call.given.has("sort")) {
+    if (!wants_newest(call)) {
+      return fail(errc::invalid,
+                  "'order' cannot be combined with 'sort'. For the lowest values, use FIELD:asc");
+    }
+    asked.path = "/store/sorted";
+    asked.query.push_back({"sort", call.given.text("sort")});
+  } else {
+    asked.query.push_back({"order", wants_newest(call) ? "desc" : "asc"});
+  }
   asked.query.push_back({"format", "json"});
   asked.query.push_back({"summary", "1"});
   return asked;
@@ -33,6 +44,14 @@ void suggest_next_page(const tool_call& call, const ulid& next, tool_answer& out
 result<> tell_lines(const tool_call& call, const http::held_response& response, tool_answer& out) {
   TRY_LET(const found_lines found, read_lines(response));
   out.set_coverage(found.covered);
+  for (const std::string& note : sort_notes(found.sorted)) {
+    out.note("Sorting: " + visible(note) + ".");
+  }
+  if (found.lines.empty() && count_in(found.sorted, "matches") > 0) {
+    out.set_summary("No matching line could be sorted.");
+    out.suggest("List the available fields", "list_fields", call.lines.as_arguments());
+    return {};
+  }
   if (found.lines.empty()) {
     out.set_summary("No lines match " + call.lines.range_text() + ".");
     suggest_wider_search(call.lines, out);
@@ -47,13 +66,16 @@ result<> tell_lines(const tool_call& call, const http::held_response& response, 
   while (shown < wanted && rows.add(found.lines[shown], line_bytes_usually)) ++shown;
   rows.finish();
   const bool more = shown < found.lines.size();
-  out.set_summary("Matching lines " + call.lines.range_text() + ", " + call.given.text("order") +
-                  " first: " + std::to_string(shown) +
+  const bool sorted = call.given.has("sort");
+  const std::string order = sorted ? "sorted by " + quoted_value(call.given.text("sort"))
+                                   : call.given.text("order") + " first";
+  out.set_summary("Matching lines " + call.lines.range_text() + ", " + order + ": " +
+                  std::to_string(shown) +
                   (more || response.truncated ? " shown, and there are more." : ", all shown.") +
                   " Rows: id, time, [source], line.");
   out.suggest("Show the context of the first line", "show_context",
               {{"id", format(found.lines.front().id)}});
-  if (more) suggest_next_page(call, found.lines[shown].id, out);
+  if (more && !sorted) suggest_next_page(call, found.lines[shown].id, out);
   return {};
 }
 
@@ -65,6 +87,9 @@ tool search_lines_tool() {
           "Shows log lines that match a search, each with its ID, time, topic and labels. For an "
           "overview of many lines, use find_patterns or count_lines instead.",
           selection_parameters({{"order", "Which lines to show first.", {"newest", "oldest"}},
+                                {"sort",
+                                 "Show the lines with the highest values of this field instead, "
+                                 "such as `took`. Use `took:asc` for the lowest."},
                                 {"limit", "The number of lines.", {}, number_range{1, 200, 20}}}),
           ask_for_lines,
           tell_lines};

@@ -25,6 +25,7 @@ column_values::column_values(const grouping& by, std::size_t name, bool with_amo
 
 std::string_view column_values::encode(std::span<const std::string_view> values) {
   buffer_.clear();
+  values = by_->encoded_values(name_, values);
   if (values.size() > 1) any_array_ = true;
   if (!append_values(buffer_, values)) any_cut_ = true;
   return buffer_;

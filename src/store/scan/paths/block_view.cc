@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/columns/encoder.h"
+#include "oklog/query/sort/id_set.h"
 #include "oklog/segment/block_streams.h"
 #include "oklog/segment/block_values.h"
 #include "oklog/segment/erased_blocks.h"
@@ -17,6 +18,31 @@ namespace {
 
 error index_mismatch() {
   return fail(errc::corruption, "the block does not match the index");
+}
+
+// Gives each record whose ID is in the set a run of its own.
+void split_off_listed(std::vector<id_run>& runs, const id_set& listed) {
+  erased_lines lines;
+  std::uint32_t number = 0;
+  for (const id_run& run : runs) {
+    const ulid first = ulid::make(run.ms, run.stream, run.seq);
+    const ulid last = ulid::make(run.ms, run.stream, run.seq + run.count - 1);
+    for (const ulid& id : listed.within(first, last)) {
+      lines.push_back({id, number + static_cast<std::uint32_t>(id.lo - first.lo)});
+    }
+    number += run.count;
+  }
+  split_off_erased(runs, lines);
+}
+
+// REQUIRES: split_off_listed() has been applied to `runs`.
+void keep_listed(const std::vector<id_run>& runs, const id_set& listed, block_choice& choice) {
+  choice.any = false;
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    const ulid id = ulid::make(runs[i].ms, runs[i].stream, runs[i].seq);
+    if (listed.within(id, id).empty()) choice.runs[i] = false;
+    choice.any = choice.any || choice.runs[i];
+  }
 }
 
 }  // namespace
@@ -53,6 +79,7 @@ result<> block_view::check_ids(const ulid& min, const ulid& max) const {
 
 bool block_view::prefers_columns() const {
   if (!ref().columnar) return false;
+  if (q.only_ids) return true;
   // A listing often needs only one of a service's pods, or a short part of the block (rule L6).
   if (!plan.counting && ref().streams && q.where.asks_records()) return true;
   if (!plan.counting && ref().streams && !is_wanted_whole()) return true;
@@ -113,11 +140,13 @@ result<block_columns> block_view::read_ids() {
 result<const chosen_runs*> block_view::runs() {
   if (parts_.runs) return &*parts_.runs;
   TRY_LET(block_columns ids, read_ids());
+  if (q.only_ids) split_off_listed(ids.runs, *q.only_ids);
   const std::vector<bool> erased = split_off_erased(ids.runs, parts_.erased);
   TRY_LET(block_choice choice, choose(ids));
   for (std::size_t i = 0; i < erased.size(); ++i) {
     if (erased[i]) choice.runs[i] = false;
   }
+  if (q.only_ids) keep_listed(ids.runs, *q.only_ids, choice);
   if (has_coarse_runs()) choice.unlabelled = parts_.streams->choice.unlabelled;
   return &parts_.runs.emplace(chosen_runs{std::move(ids), std::move(choice)});
 }

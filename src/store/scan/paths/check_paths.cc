@@ -11,13 +11,15 @@ namespace {
 
 class check_labels final : public access_path {
  public:
-  static bool suits(const scan_plan& plan) { return plan.q.where.asks_records(); }
+  static bool suits(const scan_plan& plan) {
+    return plan.q.where.asks_records() || plan.q.only_ids;
+  }
   bool is_eligible(const block_view&) const override { return true; }
 
   result<path_outcome> run(block_view& view) override {
     // Unless only part of the block is wanted, its streams are enough.
-    const bool by_streams =
-        view.has_coarse_runs() || (view.ref().streams && view.is_wanted_whole());
+    const bool by_streams = view.has_coarse_runs() ||
+                            (view.ref().streams && view.is_wanted_whole() && !view.q.only_ids);
     TRY_LET(const chosen_runs* const all, by_streams ? view.streams() : view.runs());
     return all->choice.any ? decline(decline_reason::may_match)
                            : no_matches(all->choice.unlabelled);
@@ -28,7 +30,7 @@ class check_labels final : public access_path {
 class probe_columns final : public access_path {
  public:
   static bool suits(const scan_plan& plan) {
-    return plan.q.where.asks_text() || !plan.q.match->everything();
+    return !plan.q.only_ids && (plan.q.where.asks_text() || !plan.q.match->everything());
   }
   bool is_eligible(const block_view& view) const override {
     const bool many_runs = view.ref().header_frame_bytes > view.ref().records / 8;

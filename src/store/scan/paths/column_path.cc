@@ -6,9 +6,20 @@
 #include "oklog/query/calculation.h"
 #include "store/scan/columns/column_values.h"
 #include "store/scan/paths/access_path.h"
+#include "store/scan/scan_ids.h"
 
 namespace oklog {
 namespace {
+
+// The view's runs may be coarse, so this decodes the header again.
+result<std::vector<ulid>> exact_line_ids(block_view& view) {
+  TRY_LET(const std::string_view head, view.header());
+  TRY_LET(const block_columns decoded, decode_columns(head));
+  std::vector<ulid> ids;
+  ids.reserve(view.ref().records);
+  for_all(decoded, "", [&](const id_run&, const ulid& id, const text_hit&) { ids.push_back(id); });
+  return ids;
+}
 
 class aggregate_columns final : public access_path {
  public:
@@ -53,9 +64,12 @@ aggregate_columns::aggregate_columns(const scan_plan& plan)
   fields_.reserve(by_->asked().size());
   for (std::size_t i = 0; i < by_->first_field(by_->names().size()); ++i)
     fields_.emplace_back(*by_, i, false);
+  if (by_->sorting()) fields_.emplace_back(*by_, 0, true);
   if (only_counts_) return;
-  for (const calc_field& measured : plan.empty.question().calc->fields())
-    fields_.emplace_back(*by_, fields_.size(), !measured.distinct && !by_->combines());
+  for (const calc_field& measured : plan.empty.question().calc->fields()) {
+    const bool needs_values = measured.distinct || !measured.condition.empty() || by_->combines();
+    fields_.emplace_back(*by_, fields_.size(), !needs_values);
+  }
 }
 
 result<path_outcome> aggregate_columns::run(block_view& view) {
@@ -86,7 +100,8 @@ result<path_outcome> aggregate_columns::run(block_view& view) {
     totals_.push_back(
         {all->ids.topics[some.topic], some.span, static_cast<std::uint64_t>(next - begin)});
   }
-  return path_outcome{scan_batch{totals_, column_batch{coded_, selected->lines}}, unlabelled};
+  const block_ids ids{view.ref().min, [&view] { return exact_line_ids(view); }};
+  return path_outcome{scan_batch{totals_, column_batch{coded_, selected->lines, ids}}, unlabelled};
 }
 
 void aggregate_columns::divide(const block_columns& ids, const stream_labels* labels,
@@ -148,7 +163,8 @@ result<bool> aggregate_columns::read_field(std::size_t name, columnar_block& blo
     TRY_LET(columns::reader* const reader, block.open_fields());
     if (reader == nullptr) return false;
     const bool any_order = fields_.size() == 1 && spans_.size() == 1 && decided == 0 &&
-                           !falls_back && selected.lines.size() == selected.verdicts.size();
+                           !falls_back && !by_->sorting() &&
+                           selected.lines.size() == selected.verdicts.size();
     TRY(field.read(*reader, selected, any_order, only_counts_));
   }
   if (decided == 0 && !falls_back) return true;

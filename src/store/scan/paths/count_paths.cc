@@ -38,6 +38,7 @@ void add_lines_of(const id_run& run, const key_range& ids, std::span<const line_
 class count_streams final : public access_path {
  public:
   static bool suits(const scan_plan& plan) {
+    if (plan.empty.by_fields() && plan.empty.fields()->sorting()) return false;  // It needs IDs.
     return plan.accepts(batch_kind::groups) && plan.q.match->everything();
   }
   explicit count_streams(const scan_plan& plan)
@@ -160,9 +161,10 @@ class count_streams final : public access_path {
     found_.add_total(origin.topic, span, lines);
     if (by_ == nullptr) return;
     groups_.clear();
-    for (const field_name& asked : by_->asked()) {
-      const field_values found = reader_.find(asked, origin);
-      append_values(groups_, (found.there == truth::unknown ? of_lines(asked) : found).values);
+    for (std::size_t i = 0; i < by_->asked().size(); ++i) {
+      field_values found = reader_.find(by_->asked()[i], origin);
+      if (found.there == truth::unknown) found = of_lines(by_->asked()[i]);
+      append_values(groups_, by_->encoded_values(i, found.values));
     }
     found_.add_group(groups_, span, lines);
   }
