@@ -23,7 +23,8 @@ constexpr std::pair<std::string_view, std::string_view> ambiguous[] = {
     {"forward", "api"},      {"forward", "addr.file"}, {"forward", "time"},
     {"forward", "tls.cert"}, {"forward", "tls.key"},   {"query", "topic"},
     {"stream", "topic"},     {"grep", "topic"},        {"tail", "topic"},
-    {"logs", "topic"},       {"patterns", "files"},    {"forward", "format"}};
+    {"logs", "topic"},       {"patterns", "files"},    {"forward", "format"},
+    {"query", "sort"},       {"fields", "topic"},      {"fields", "files"}};
 
 // OKLOG_LIST and OKLOG_EXTRACT reach only the commands that had these flags first. An agent's
 // OKLOG_FORMAT and OKLOG_FORMATS must not affect the searches that run in the same environment.

@@ -42,6 +42,7 @@ constexpr verb verbs[] = {
     {"logs", "Search using kubectl and journalctl flags", run_logs},
     {"changes", "Find new errors, slowdowns and silent services", run_changes},
     {"patterns", "Group similar lines", run_patterns},
+    {"fields", "List fields and their common values", run_fields},
     {"topics", "List topics", run_topics},
     {"labels", "List labels and their log volume", run_labels},
     {"mcp", "Run an MCP server for AI assistants", run_mcp},

@@ -11,6 +11,7 @@ int run_alert(const std::vector<std::string>& args);
 int run_case(const std::vector<std::string>& args);
 int run_cat(const std::vector<std::string>& args);
 int run_drain(const std::vector<std::string>& args);
+int run_fields(const std::vector<std::string>& args);
 int run_formats(const std::vector<std::string>& args);
 int run_forward(const std::vector<std::string>& args);
 int run_import(const std::vector<std::string>& args);

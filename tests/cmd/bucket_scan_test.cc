@@ -17,10 +17,10 @@ namespace {
 
 env::awaitable<void> scan_objects(env::environment e, bucket::object_search& search, const query& q,
                                   time_histogram* counts, searched& found) {
-  const cmd::answer_taker take = [&found](std::string_view bytes) {
+  const cmd::answer_taker take{[&found](std::string_view bytes) {
     found.text += bytes;
     return true;
-  };
+  }};
   cmd::bucket_scan scanning(e, search, q, take, counts);
   const cmd::archive_answer answer = co_await scanning.run();
   found.covered = answer.covered;

@@ -22,7 +22,8 @@ constexpr command_guide command_guides[] = {
   oklog query -n 20 -f                            # show the last 20 lines, then follow new ones
   oklog query -top status -from 1d                # count the last day's lines by status
   oklog query -every 1m -by level                 # count the lines of each level per minute
-  oklog query -calc 'p95(took), count' -by path   # compute statistics for each path
+  oklog query -sort took                          # show the 20 slowest requests
+  oklog query -calc 'p95(took), percent(status>=500)' -by path  # compute statistics for each path
   oklog query timeout app.log 'app.log.*'         # search files (use - for standard input)
 )",
      .words = "WORD is case-sensitive text to search for. If you give several words, a line must "
@@ -30,7 +31,7 @@ constexpr command_guide command_guides[] = {
               "instead of the stored lines.",
      .groups = {{"SELECT LINES", "from to where search q not i regex topic list"},
                 {"SEARCH FILES OR A CASE", "files case"},
-                {"OUTPUT", "n f C H o fields json lines"},
+                {"OUTPUT", "n f sort C H o fields json lines"},
                 {"COUNT", "c top every calc by"}}},
     {.verb = "stream",
      .examples = R"(
@@ -92,6 +93,15 @@ constexpr command_guide command_guides[] = {
 )",
      .words = words_are_a_search,
      .groups = {{"SELECT LINES", "from to where topic new-since"}, {"OUTPUT", "sort m json"}}},
+    {.verb = "fields",
+     .examples = R"(
+  oklog fields                   # list the fields of the last hour's lines
+  oklog fields service=checkout  # list the fields of one service
+  oklog fields app.log           # list the fields in a file
+  oklog query -top status        # count all values of one field
+)",
+     .words = words_are_a_search,
+     .groups = {{"SELECT LINES", "from to where topic files"}, {"OUTPUT", "o json"}}},
     {.verb = "topics",
      .examples = R"(
   oklog topics                     # list all topics

@@ -10,13 +10,17 @@
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/query/counts.h"
 #include "cmd/oklog/query/explain.h"
+#include "cmd/oklog/query/field_list.h"
+#include "cmd/oklog/query/found_nothing.h"
 #include "cmd/oklog/query/last.h"
 #include "cmd/oklog/query/print.h"
+#include "cmd/oklog/query/sort.h"
 #include "features/backup/backup_archive.h"
 #include "oklog/env/env.h"
 #include "oklog/env/real.h"
 #include "oklog/node/scan_driver.h"
 #include "oklog/query/query.h"
+#include "oklog/query/sort/sorted_lines.h"
 #include "oklog/store/archive.h"
 #include "oklog/store/context.h"
 #include "oklog/store/scan.h"
@@ -56,10 +60,10 @@ env::awaitable<int> print_last_of(env::environment e, const query_options& o, ar
   if (!q) co_return complain(q.error().what);
   last_lines last(!o.context_wanted().wanted());
   line_cutter lines;
-  const answer_taker keep = [&](std::string_view bytes) {
+  const answer_taker keep{[&](std::string_view bytes) {
     lines.feed(bytes, [&](std::string_view line) { last.add(line); });
     return true;
-  };
+  }};
   archive_answer answer = co_await a.search(*q, keep, nullptr);
   answer_printer to(o);
   if (last.kept() || last.empty()) {
@@ -71,7 +75,7 @@ env::awaitable<int> print_last_of(env::environment e, const query_options& o, ar
   begun = e.clock.boot();
   auto again = query_of(o, showing_question(o, last.lowest(), last.highest()), now);
   if (!again) co_return complain(again.error().what);
-  const answer_taker print = [&](std::string_view bytes) { return to.feed(bytes); };
+  const answer_taker print{[&](std::string_view bytes) { return to.feed(bytes); }};
   const coverage found = std::move(answer.covered);
   answer = co_await a.search(*again, print, nullptr);
   answer.covered.add(found);
@@ -94,11 +98,49 @@ env::awaitable<int> count_archive(env::environment e, const query_options& o, qu
   auto counts = histogram_within(o, q, a, e);
   if (!counts) co_return complain(counts.error().what);
   q.labels = true;
-  const answer_taker none = [](std::string_view) { return true; };
+  const answer_taker none{[](std::string_view) { return true; }};
   const archive_answer answer = co_await a.search(q, none, &*counts);
   const auto printed = print_counted(o, answer_of(o, *counts, answer.covered), e.clock.now());
   if (const int* code = std::get_if<int>(&printed)) co_return *code;
   co_return verdict(o, answer, std::get<printed_counts>(printed).found, e.clock.boot() - begun);
+}
+
+env::awaitable<int> sort_archive(env::environment e, const query_options& o, query q,
+                                 archive_source& a, boot_time begun) {
+  constexpr std::size_t buffer_bytes = std::size_t{64} * 1024 * 1024;
+  time_histogram ranking = make_ranking(*sort_request_in(o), q.extracted);
+  const query all = ranking_query(q);
+  const answer_taker none{[](std::string_view) { return true; }};
+  archive_answer answer = co_await a.search(all, none, &ranking);
+  sorted_lines lines(q, ranking, buffer_bytes);
+  const answer_taker keep{.records = [&lines](const record_view& r) { lines.add(r); }};
+  answer_printer to(o);
+  coverage fetched;
+  for (auto round = lines.next_round(); round; round = lines.next_round()) {
+    const archive_answer found = co_await a.search(*round, keep, nullptr);
+    fetched.add(found.covered);
+    for (std::string chunk = lines.take_output(); !chunk.empty(); chunk = lines.take_output()) {
+      if (!to.feed(chunk)) co_return exit_done;
+    }
+  }
+  if (!to.finish()) co_return exit_done;
+  lines.report_missing(fetched, answer.covered);
+  print_sort_notes(lines.report());
+  if (ranking.total() == 0) co_await say_why_files_have_nothing(e, o);
+  co_return verdict(o, answer, to.found(), e.clock.boot() - begun);
+}
+
+env::awaitable<int> list_archive_fields(env::environment e, const query_options& o, query q,
+                                        archive_source& a) {
+  q.order = output_order::descending;
+  q.limit = sample_lines_max;
+  q.labels = true;
+  field_sample sample(q.extracted.formats());
+  const answer_taker keep{.records = [&sample](const record_view& r) { sample.add(r); }};
+  const archive_answer answer = co_await a.search(q, keep, nullptr);
+  const bool found = print_field_sample(o, sample, answer.covered, "newest");
+  if (!found) co_await say_why_files_have_nothing(e, o);
+  co_return verdict(o, answer, found, {});
 }
 
 }  // namespace
@@ -114,6 +156,8 @@ env::awaitable<int> query_archive(env::environment e, const flags& f, query_opti
   if (!q) co_return complain(q.error().what);
   const result<> opened = co_await source.open(*q);
   if (!opened) co_return complain("-files: " + opened.error().what);
+  if (o.table.lists_fields) co_return co_await list_archive_fields(e, o, *q, source);
+  if (!o.table.sort.empty()) co_return co_await sort_archive(e, o, *q, source, begun);
   int code = exit_error;
   if (o.table.counts()) {
     code = co_await count_archive(e, o, *q, source, begun);
@@ -125,7 +169,7 @@ env::awaitable<int> query_archive(env::environment e, const flags& f, query_opti
   }
   answer_printer to(o);
   bool read = true;
-  const answer_taker print = [&](std::string_view bytes) { return read = to.feed(bytes); };
+  const answer_taker print{[&](std::string_view bytes) { return read = to.feed(bytes); }};
   const archive_answer answer = co_await source.search(*q, print, nullptr);
   if (!read || !to.finish()) co_return exit_done;
   co_return verdict(o, answer, to.found(), e.clock.boot() - begun, to.first_records());
@@ -133,7 +177,14 @@ env::awaitable<int> query_archive(env::environment e, const flags& f, query_opti
 
 bool send_output(scan& from, const answer_taker& take) {
   while (from.has_output()) {
-    if (!take(from.take_output())) return false;
+    if (take.records) {
+      from.take_records([&take](const record_view& r) {
+        take.records(r);
+        return true;
+      });
+    } else if (!take.bytes(from.take_output())) {
+      return false;
+    }
   }
   return true;
 }
@@ -160,7 +211,7 @@ bool send_with_context(scan& s, context_writer& around, const answer_taker& take
   for (bool more = true; more || s.has_output();) {
     std::string out;
     more = around.take_from(s, out);
-    if (!out.empty() && !take(out)) return false;
+    if (!out.empty() && !take.bytes(out)) return false;
   }
   return true;
 }
@@ -175,7 +226,7 @@ env::awaitable<archive_answer> scan_archive(env::environment e, query q, const a
   const bool context = q.context.wanted() && !q.count_only;
   scan_options options;
   options.clock = &e.clock;
-  options.as_records = context;
+  options.as_records = context || take.records;
   scan s = counts != nullptr ? scan(q, std::move(chosen.blocks), *counts, options)
                              : scan(q, std::move(chosen.blocks), options);
   std::optional<context_writer> around;

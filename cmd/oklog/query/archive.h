@@ -17,8 +17,12 @@ struct archive_answer {
   coverage covered;
 };
 
-// Gets an answer's bytes as they would come over the wire. Returns false if it wants no more.
-using answer_taker = std::function<bool(std::string_view)>;
+// Receives the matches of a search through one of two functions.
+struct answer_taker {
+  // Gets an answer's bytes as they would come over the wire. Returns false if it wants no more.
+  std::function<bool(std::string_view)> bytes = {};
+  std::function<void(const record_view&)> records = {};
+};
 
 // Stored lines that this process searches by itself.
 class archive_source {

@@ -72,10 +72,11 @@ class bucket_source final : public archive_source {
     query q = asked;
     q.erased = erased_;
     bucket::object_search objects(env_, fetcher_, q, objects_, weeks_, bucket_search_memory);
-    const answer_taker take_and_note = [&](std::string_view bytes) {
-      quiet_ = false;
-      return take(bytes);
-    };
+    const answer_taker take_and_note{[&](std::string_view bytes) {
+                                       quiet_ = false;
+                                       return take.bytes(bytes);
+                                     },
+                                     take.records};
     bucket_scan scanning(env_, objects, q, take_and_note, counts);
     archive_answer answer = co_await scanning.run();
     answer.covered.add(covered_);

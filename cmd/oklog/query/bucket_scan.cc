@@ -28,7 +28,8 @@ env::awaitable<archive_answer> bucket_scan::run() {
     if (!span) break;
     co_await scan_span(std::move(*span));
   }
-  if (counts_ == &total_) (void)take_(std::to_string(std::min(total_.total(), q_.limit)) + "\n");
+  if (counts_ == &total_)
+    (void)take_.bytes(std::to_string(std::min(total_.total(), q_.limit)) + "\n");
   answer_.stats.add(objects_.stats());
   answer_.stats.nodes_queried = 1;
   answer_.covered.add(objects_.covered());
@@ -51,7 +52,7 @@ env::awaitable<void> bucket_scan::scan_span(bucket::search_span span) {
   if (counts_ == nullptr && q_.limit != no_limit) span.q.limit -= answer_.stats.records_matched;
   scan_options options;
   options.clock = &env_.clock;
-  options.as_records = around_.has_value();
+  options.as_records = around_.has_value() || take_.records;
   std::optional<scan> s;
   if (counts_ != nullptr) {
     s.emplace(std::move(span.q), std::move(span.blocks), *counts_, options);
@@ -84,7 +85,7 @@ env::awaitable<bool> bucket_scan::send_with_context(scan& from) {
     if (cancelled) co_return false;
     std::string out;
     more = around_->take_from(from, out);
-    if (!out.empty() && !take_(out)) co_return false;
+    if (!out.empty() && !take_.bytes(out)) co_return false;
   }
   co_return true;
 }

@@ -8,6 +8,8 @@
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/query/table.h"
 #include "oklog/base/json.h"
+#include "oklog/base/shell_word.h"
+#include "oklog/query/calculation.h"
 #include "oklog/query/grouping.h"
 #include "oklog/query/line_groups.h"
 #include "oklog/query/terminal.h"
@@ -22,8 +24,9 @@ std::string result_cell(const ordered_json& result, const ordered_json& function
   const bool for_people = look == table_look::columns;
   std::string text = result.dump();
   const std::string name = text_in(function, "name");
+  const std::string unit = text_in(function, "unit");
   const bool of_a_line =
-      flag_in(function, "exact") &&
+      flag_in(function, "exact") && unit != "percent" &&
       (name.starts_with("min") || name.starts_with("max") || name.starts_with('p'));
   if (result.is_number_float() && (for_people || !of_a_line)) {
     const auto number = result.get<double>();
@@ -34,8 +37,8 @@ std::string result_cell(const ordered_json& result, const ordered_json& function
         std::to_chars(buffer.begin(), buffer.end(), number, std::chars_format::general, digits);
     text.assign(buffer.begin(), printed.ptr);
   }
-  const std::string unit = text_in(function, "unit");
   if (!for_people || unit.empty()) return text;
+  if (unit == "percent") return text + "%";
   return text + (unit == "seconds" ? "s" : "B");
 }
 
@@ -108,6 +111,30 @@ bool explain_field(const ordered_json& field, std::uint64_t matches) {
   return values > count_in(field, "not_numbers");
 }
 
+// An older node reads count(status=500) as the number of values of a field with that name.
+bool has_ignored_conditions(const query_options& o, const ordered_json& fields) {
+  const auto calc = calculation::parse(o.table.functions());
+  const auto has_condition = [](const ordered_json& field) { return field.contains("condition"); };
+  return calc && calc->has_conditions() &&
+         std::none_of(fields.begin(), fields.end(), has_condition);
+}
+
+// Lines without the field lower a share, which is easy to overlook.
+void explain_shares(const query_options& o, const ordered_json& fields, std::uint64_t matches) {
+  const auto calc = calculation::parse(o.table.functions());
+  if (!calc || fields.size() != calc->fields().size()) return;
+  for (const calc_function& f : calc->functions()) {
+    if (f.kind != calc_kind::percent) continue;
+    const std::uint64_t lines = count_in(fields[f.field], "values");
+    if (lines == 0 || lines >= matches) continue;
+    const std::string name = excerpt(calc->fields()[f.field].name);
+    (void)complain("the share includes " + std::to_string(matches - lines) + " of " +
+                   std::to_string(matches) + " lines that have no field \"" + name +
+                   "\". To leave them out, add -where " + shell_word(name));
+    return;
+  }
+}
+
 // Warns about inexact results, except percentiles, whose 1% error bound is documented.
 void explain_estimates(const ordered_json& said) {
   for (const ordered_json& f : list_in(said, "functions")) {
@@ -161,17 +188,19 @@ std::variant<printed_counts, int> print_calculated(const query_options& o,
   const ordered_json& end = member_in(said, "coverage");
   auto summary = parse_summary(end.is_object() ? end.dump() : "");
   if (!summary) return complain("the response does not indicate whether the result is complete");
+  const ordered_json& fields = list_in(said, "fields");
+  if (has_ignored_conditions(o, fields)) return complain(too_old_for("conditions in -calc"));
   const std::uint64_t total = count_in(said, "total");
   if (total > 0 || o.pattern.json()) {
     if (!write_out(o.pattern.json() ? body : calc_table_text(said, look_of(o.table.csv)))) {
       return exit_done;
     }
   }
-  const ordered_json& fields = list_in(said, "fields");
   bool found = total > 0 && fields.empty();
   for (const ordered_json& field : fields) {
     if (total > 0 && explain_field(field, total)) found = true;
   }
+  explain_shares(o, fields, total);
   explain_estimates(said);
   explain_groups(o, said);
   return printed_counts{std::move(summary->covered), total, found};

@@ -203,7 +203,8 @@ result<time_histogram> histogram_of(const query_options& o, const ulid& from, co
   if (!t.by.empty()) names.push_back(t.by);
   const std::optional<std::string> calc =
       t.calc.empty() ? std::nullopt : std::optional(t.functions());
-  TRY_LET(count_question asked, count_question::make(names, o.pattern.extracted(), calc));
+  TRY_LET(count_question asked,
+          count_question::make(names, o.pattern.extracted(), calc, o.pattern.ignore_case));
   return time_histogram(axis, std::move(asked));
 }
 

@@ -143,6 +143,7 @@ std::string computed_result(const query_options& o) {
   if (t.changes) return "compare the lines with a baseline";
   if (t.patterns) return "group the lines by pattern";
   if (t.sightings) return "count the lines of each list entry";
+  if (!t.sort.empty()) return "sort the lines by " + excerpt(t.sort);
   if (!t.counts() && !o.count) {
     const std::optional<std::uint64_t> limit = o.last ? o.last : o.first;
     const std::string which = o.last || o.descending() ? "the last " : "the first ";

@@ -77,14 +77,26 @@ void file_output::print(std::size_t file, searched_piece& found) const {
 }
 
 bool file_output::begin_file(std::size_t file) {
-  file_ = file;
+  select_file(file);
   in_file_ = 0;
   lines_.begin_file();
-  if (table_ && files_[file].is == named_file::kind::plain) {
-    const date_text::order order = input::date_order_in(env_.fs, files_[file].path, zone_);
-    if (order != date_text::order::unsaid) table_->set_slashes(order);
-  }
   return true;
+}
+
+void file_output::select_file(std::size_t file) {
+  file_ = file;
+  if (!table_ || files_[file].is != named_file::kind::plain) return;
+  const auto [known, is_new] = date_orders_.try_emplace(file);
+  if (is_new) known->second = input::date_order_in(env_.fs, files_[file].path, zone_);
+  if (known->second != date_text::order::unsaid) table_->set_slashes(known->second);
+}
+
+bool file_output::show_match(std::size_t file, const grep::shown_line& line, labels_ptr labels) {
+  select_file(file);
+  labels_ = std::move(labels);
+  ++matches_;
+  show(line);
+  return flush(write_bytes);
 }
 
 bool file_output::take(std::size_t, const searched_piece& found) {

@@ -1,6 +1,7 @@
 // What `oklog query -files` prints of text files.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,9 @@ class file_output final : public grep_sink {
   void trouble(std::size_t file, const std::string& why) override;
   void warn(std::size_t file, const std::string& warning) override;
 
+  // Prints a match that another sink has selected. Returns false if nobody reads the output.
+  bool show_match(std::size_t file, const grep::shown_line& line, labels_ptr labels);
+
   // What the options want of each piece.
   piece_wants wants() const { return wants_; }
   // Writes what is left. The exit code.
@@ -37,6 +41,7 @@ class file_output final : public grep_sink {
 
  private:
   void append_name(std::string& out, std::size_t file, char separator) const;
+  void select_file(std::size_t file);
   void show(const grep::shown_line& line);
   bool flush(std::size_t least);
 
@@ -57,6 +62,7 @@ class file_output final : public grep_sink {
   std::string out_;
   std::optional<record_table> table_;  // of -fields and -o csv
   labels_ptr labels_;                  // of the file
+  std::map<std::size_t, date_text::order> date_orders_;
 };
 
 // Counts alone.

@@ -8,12 +8,16 @@
 #include "cmd/oklog/query/bucket_archive.h"
 #include "cmd/oklog/query/counts.h"
 #include "cmd/oklog/query/explain.h"
+#include "cmd/oklog/query/field_list.h"
 #include "cmd/oklog/query/file_grep.h"
 #include "cmd/oklog/query/file_output.h"
+#include "cmd/oklog/query/file_sorter.h"
+#include "cmd/oklog/query/found_nothing.h"
 #include "cmd/oklog/query/list_in_files.h"
 #include "cmd/oklog/query/options.h"
 #include "cmd/oklog/query/query_formats.h"
 #include "cmd/oklog/query/request.h"
+#include "cmd/oklog/query/sort.h"
 #include "oklog/base/bytes.h"
 #include "oklog/base/text.h"
 #include "oklog/query/calc_table.h"
@@ -121,7 +125,7 @@ std::optional<int> check_text(const flags& f, const query_options& o,
   for (const auto& [flag, on] : {std::pair("ulid", o.ulid), std::pair("time", o.time)}) {
     if (on && f.typed(flag)) return f.wrong(flag, no_time);
   }
-  if (o.descending() && f.typed("order")) return f.wrong("order", no_time);
+  if (o.descending() && f.typed("order") && o.table.sort.empty()) return f.wrong("order", no_time);
   if (o.table.patterns == pattern_order::growth)
     return f.wrong("sort", std::string("growth ") + no_time);
   if (f.typed("topic"))
@@ -171,6 +175,19 @@ env::awaitable<int> grep_texts(env::environment e, const query_options& o, grep_
   const std::uint64_t bytes = co_await grep_files(e, task, checked);
   const int code = out.finish();
   explain_texts(o, task.files.size(), bytes, out.matches(), e.clock.boot() - begun);
+  co_return code;
+}
+
+env::awaitable<int> sort_texts(env::environment e, const query_options& o, grep_task task) {
+  const boot_time begun = e.clock.boot();
+  file_output out(e, o, task.files, task.files.size() > 1 || o.pattern.names, 0);
+  file_sorter sorter(*sort_request_in(o), o.pattern.extracted(), out);
+  task.wants = piece_wants::lines;
+  multiline_check checked(o, task.where, sorter);
+  const std::uint64_t bytes = co_await grep_files(e, task, checked);
+  const int code = sorter.finish();
+  explain_texts(o, task.files.size(), bytes, sorter.matches(), e.clock.boot() - begun);
+  if (code == exit_failed && sorter.matches() == 0) co_await say_why_files_have_nothing(e, o);
   co_return code;
 }
 
@@ -234,6 +251,10 @@ int run_query_files(env::real_world& world, const flags& f, const query_options&
   task.where = std::move(*where);
   task.files = std::move(*files);
   task.match = std::make_shared<const matcher>(std::move(*m));
+  if (o.table.lists_fields) {
+    return world.run(list_fields_in_files(world.env(), o, std::move(task)), end_by);
+  }
+  if (!o.table.sort.empty()) return world.run(sort_texts(world.env(), o, std::move(task)), end_by);
   if (o.table.sightings) return world.run(list_in_files(world.env(), o, std::move(task)), end_by);
   if (o.table.counts()) return world.run(count_texts(world.env(), o, std::move(task)), end_by);
   return world.run(grep_texts(world.env(), o, std::move(task)), end_by);

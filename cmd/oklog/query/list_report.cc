@@ -90,7 +90,7 @@ env::awaitable<result<std::string>> read_sightings(query_session& s,
 
 bool asks_sightings(const query_options& o) {
   const bool lines = o.list_lines || o.follow || o.first || o.last || !o.table.fields.empty() ||
-                     o.context_wanted().wanted() || o.nocopy;
+                     o.context_wanted().wanted() || o.nocopy || !o.table.sort.empty();
   return o.pattern.list_file.given() && !lines && !o.count && !o.stats && !o.table.counts();
 }
 

@@ -8,6 +8,7 @@
 #include "cmd/oklog/pattern_flags.h"
 #include "cmd/oklog/query/file_set.h"
 #include "cmd/oklog/query/list_report.h"
+#include "cmd/oklog/query/sort.h"
 #include "features/backup/manifest.h"
 #include "features/cases/case_api.h"
 #include "oklog/base/shell_word.h"
@@ -30,7 +31,8 @@ void declare_table(flags& f, table_flags& t) {
         "N to show the N most frequent values");
   f.add("calc", t.calc,
         "compute statistics from fields, such as 'p95(duration_ms)' or 'avg(bytes), count'. The "
-        "functions are count, rate, count(distinct NAME), sum, avg, min, max, and p50 to p99.9");
+        "functions are count, rate, count(distinct NAME), count(CONDITION), percent(CONDITION), "
+        "sum, avg, min, max, and p50 to p99.9");
   f.add_joined("by", t.by,
                "group the results of -top, -every or -calc by these fields, such as host or "
                "status,path (repeatable)");
@@ -39,6 +41,14 @@ void declare_table(flags& f, table_flags& t) {
   f.add_joined("fields", t.fields,
                "print these fields as columns, such as time,host,status,path. You can also name "
                "topic, ulid and line (repeatable)");
+}
+
+// -top and -every count lines anyway, and `-c -by host` can only mean `-top host`.
+void complete_counts(query_options& o) {
+  table_flags& t = o.table;
+  if (!o.count || !t.calc.empty()) return;
+  if (!t.counts()) t.top.swap(t.by);
+  o.count = !t.counts();
 }
 
 // Rows are made from records in JSON, so the node is asked for that.
@@ -65,9 +75,10 @@ std::optional<int> check_table(const flags& f, const query_options& o) {
   if (f.typed("top") && t.top.empty())
     return wrong("top", "requires a field name, such as -top status");
   if (!t.by.empty() && !t.counts()) {
-    return f.wrong("by", "requires -top, -every or -calc. To count lines by this field, replace " +
-                             std::string(o.count ? "-c and -by" : "-by") + " with -top " +
-                             shell_word(excerpt(t.by)));
+    return f.wrong("by",
+                   "requires -top, -every or -calc. To count lines by this field, replace "
+                   "-by with -top " +
+                       shell_word(excerpt(t.by)));
   }
   if (!t.top.empty() && !t.every.empty()) {
     return wrong("top",
@@ -118,8 +129,10 @@ std::optional<int> check_calc(const flags& f, const query_options& o) {
                        excerpt(word) + "'");
   }
   if (t.calc.empty()) return std::nullopt;
-  if (const auto calc = calculation::parse(t.functions()); !calc) {
-    return f.wrong("calc", calc.error().what);
+  const auto calc = calculation::parse(t.functions());
+  if (!calc) return f.wrong("calc", calc.error().what);
+  for (const std::string& condition : calc->conditions()) {
+    if (!condition.empty()) say_warnings(f.verb().c_str(), {{"where", condition}});
   }
   if (!t.top.empty())
     return f.wrong("top",
@@ -164,7 +177,6 @@ std::optional<int> check_together(const flags& f, const query_options& o) {
   return first_wrong(
       f,
       {{o.context != "stream" && o.context != "all", "context", "must be stream or all"},
-       {o.order != "asc" && o.order != "desc", "order", "must be asc or desc"},
        {o.first == 0, "m", "must be at least 1"},
        {o.last == 0 && !o.follow, "n", "must be at least 1, unless you also use -f"},
        {o.first && o.last && !o.follow, "n", "cannot be combined with -m"},
@@ -277,6 +289,7 @@ std::vector<std::string> table_flags::field_names() const {
   const auto use = [&](const auto& names) { used.insert(used.end(), names.begin(), names.end()); };
   if (const auto parsed = calculation::parse(functions())) use(parsed->field_names());
   if (const auto names = parse_cell_names(fields)) use(*names);
+  if (const auto sorting = sort_request::parse(sort, 1)) used.push_back(sorting->field);
   return used;
 }
 
@@ -300,7 +313,7 @@ void declare_summary(flags& f, query_options& o, const char* about_from) {
   declare_question(f, o.pattern);
   declare_disks_only(f, o.pattern);
   f.add("allow-partial", o.allow_partial, "exit with 0 or 1 instead of 3 if the result is partial");
-  f.add("explain", o.explain, about_explain);
+  if (!o.table.lists_fields) f.add("explain", o.explain, about_explain);
 }
 
 void declare_files(flags& f, query_options& o) {
@@ -352,11 +365,13 @@ void declare(flags& f, query_options& o) {
 }
 
 void complete(const flags& f, query_options& o) {
+  complete_counts(o);
+  complete_sort(f, o);
   std::vector<std::string>& bare = o.more_files;
   const std::size_t before_files = o.files.empty() ? bare.size() : f.words_before("files");
   // With these flags a search word is optional.
   const bool asks = f.typed("and") || f.typed("not") || f.typed("where") || f.typed("search") ||
-                    o.table.counts() || o.pattern.list_file.given();
+                    o.table.counts() || !o.table.sort.empty() || o.pattern.list_file.given();
   const bool files = (asks || o.file_alone) && are_files(bare);
   if (o.reads_bucket() && !f.typed("q") && !bare.empty()) {
     o.words = std::exchange(bare, {});
@@ -381,6 +396,7 @@ std::optional<int> check(const flags& f, const query_options& o, warning_level l
   if (auto code = check(f, o.pattern, least)) return code;
   if (auto code = check_list_search(f, o)) return code;
   if (auto code = check_numbers(f, o)) return code;
+  if (auto code = check_sort(f, o)) return code;
   if (auto code = check_together(f, o)) return code;
   if (auto code = check_calc(f, o)) return code;
   if (auto code = check_table(f, o)) return code;

@@ -24,18 +24,20 @@ struct table_flags {
   std::string by;                 // -by NAME,NAME
   std::string every;              // -every 1m
   std::string fields;             // -fields time,host
+  std::string sort;               // -sort took:asc
   // Derived from the flags above and -o.
   bool rows = false;  // each match is a row, with -fields or the default ones
   bool csv = false;
   bool sightings = false;                 // -list, and no flag that asks for lines or other numbers
   std::optional<pattern_order> patterns;  // set by `oklog patterns`
   bool changes = false;                   // set by `oklog changes`
+  bool lists_fields = false;              // set by `oklog fields`
 
   bool counts() const {
     return !top.empty() || !every.empty() || !calc.empty() || sightings || patterns;
   }
   // Those of all -calc flags.
-  std::vector<std::string> field_names() const;  // Of -top, -by, -calc and -fields.
+  std::vector<std::string> field_names() const;  // Of -top, -by, -calc, -sort and -fields.
   std::string functions() const;
 };
 

@@ -2,6 +2,7 @@
 
 #include "cmd/oklog/query/explain.h"
 #include "cmd/oklog/query/log_choice.h"
+#include "cmd/oklog/query/sort.h"
 #include "oklog/base/json.h"
 
 namespace oklog::cmd {
@@ -127,6 +128,11 @@ env::awaitable<int> print_all(query_session& s, answer_printer& to) {
   }
   const auto early = co_await print_body(*answer, to);
   if (early) co_return *early;
+  if (!o.table.sort.empty()) {
+    const json summary = parse_json(summary_of(*answer));
+    print_sort_notes(member_in(summary, "sorted"));
+    s.has_matches = count_in(member_in(summary, "sorted"), "matches") > 0;
+  }
   explain_end(s, *answer, s.env.clock.boot() - begun, to.first_records());
   co_return verdict(s, covered_by(*answer), to.found());
 }

@@ -65,7 +65,7 @@ env::awaitable<int> answer(env::environment e, query_options o, std::string base
   co_await beside.join();
   end_progress();
   if (session.of_go) co_return code;
-  if (code == exit_failed && shown) {
+  if (code == exit_failed && shown && !session.has_matches) {
     co_await say_why_nothing(running_verb(), session);
   } else if (code == exit_error && stderr_is_terminal() && session.options.store == default_store) {
     const auto there = co_await reach_localhost(e, 7650);
@@ -201,7 +201,8 @@ int search_files(const flags& f, query_options o) {
   if (auto code = read_formats_for_files(f, o, world.env().fs)) return *code;
   read_times(running_verb(), o, world.env().clock.now());
   const int code = run_query_files(world, f, o);
-  if (code == exit_failed && !o.table.sightings) {
+  const bool is_explained = o.table.sightings || o.table.lists_fields || !o.table.sort.empty();
+  if (code == exit_failed && !is_explained) {
     return world.run(say_why_files_have_nothing(world.env(), o), end_by);
   }
   return code;
@@ -213,6 +214,9 @@ int run_query(const std::vector<std::string>& args) {
           "Searches stored lines or local files. The exit code is 0 if lines match, 1 if none do, "
           "2 on error, and 3 if the result is partial.",
           "[flags] [WORD] [FILE...]");
+  f.add("sort", o.table.sort,
+        "print the lines with the highest values of this field, such as took, or the lowest with "
+        "took:asc. It prints 20 lines, or up to 10000 with -m");
   return run_search(f, o, args);
 }
 

@@ -61,7 +61,7 @@ std::vector<http::parameter> query_for_formatted_lines(const query_options& o,
 }  // namespace
 
 bool reads_fields(const query_options& o) {
-  return !searched_fields(o).empty();
+  return o.table.lists_fields || !searched_fields(o).empty();
 }
 
 std::optional<int> check_formats_for_node(const flags& f, const query_options& o) {

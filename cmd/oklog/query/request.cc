@@ -10,6 +10,7 @@
 #include "oklog/base/text.h"
 #include "oklog/http/retry_after.h"
 #include "oklog/http/url.h"
+#include "oklog/query/calculation.h"
 #include "oklog/query/query.h"
 #include "oklog/query/record_writer.h"
 #include "oklog/query/terminal.h"
@@ -88,6 +89,21 @@ env::awaitable<bool> answers_queries(http::client& client, std::string base) {
   co_return answers;
 }
 
+bool has_conditions(const table_flags& t) {
+  const auto calc = calculation::parse(t.functions());
+  return calc && calc->has_conditions();
+}
+
+// Sorting and conditions in calculations were added together.
+env::awaitable<bool> has_sorting_route(http::client& client, std::string base) {
+  http::client_request probe;
+  probe.method = http::method::head;
+  probe.url = base + "/store/sorted";
+  const auto response = co_await client.send(std::move(probe));
+  const bool is_missing = response && response->status() == 404;
+  co_return !is_missing;
+}
+
 }  // namespace
 
 question question_of(const query_options& o) {
@@ -123,7 +139,8 @@ std::vector<http::parameter> parameters_of(const query_options& o, const questio
   std::vector<http::parameter> p{{"from", q.from}, {"to", q.to}};
   o.pattern.append_to(p);
   if (o.count) p.push_back({"count", "1"});
-  if (q.descending) p.push_back({"order", "desc"});
+  if (!o.table.sort.empty()) p.push_back({"sort", o.table.sort});
+  if (q.descending && o.table.sort.empty()) p.push_back({"order", "desc"});
   if (q.limit) p.push_back({"limit", std::to_string(*q.limit)});
   if (q.context) {
     const context_lines c = o.context_wanted();
@@ -139,7 +156,8 @@ http::client_request request_of(const query_session& s, const question& q) {
   http::client_request r;
   // -stats needs only the headers, but -explain reports on a query that has run.
   r.method = s.options.stats && !s.options.explain ? http::method::head : http::method::get;
-  r.url = s.base + "/store/query?" + http::format_query(parameters_of(s.options, q));
+  const char* const route = s.options.table.sort.empty() ? "/store/query?" : "/store/sorted?";
+  r.url = s.base + route + http::format_query(parameters_of(s.options, q));
   return r;
 }
 
@@ -185,10 +203,17 @@ env::awaitable<std::optional<http::client_response>> ask(query_session& s,
   }
   const std::string route = where.substr(where.rfind('/') + 1);
   const bool own_command = route == "patterns" || route == "changes";
-  if (answer->status() == 404 && (own_command || !s.options.table.calc.empty())) {
+  if (answer->status() == 404 && (own_command || route == "sorted" || route == "calc")) {
     const bool has_store = co_await answers_queries(s.client, s.base);
     if (has_store) {
-      (void)complain(too_old_for(own_command ? route : "-calc"));
+      (void)complain(too_old_for(own_command ? route : route == "calc" ? "-calc" : "-sort"));
+      co_return std::nullopt;
+    }
+  }
+  if (answer->status() == 400 && has_conditions(s.options.table)) {
+    const bool supported = co_await has_sorting_route(s.client, s.base);
+    if (!supported) {
+      (void)complain(too_old_for("conditions in -calc"));
       co_return std::nullopt;
     }
   }

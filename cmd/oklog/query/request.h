@@ -24,6 +24,7 @@ struct query_session {
   std::string base;  // "http://host:port"
   http::client client;
   bool of_go = false;  // the node that answers runs Go's OK Log
+  bool has_matches = false;  // Lines matched a sorted query, even if none of them was printed.
   std::function<void(const http::client_response&)> on_head;  // called before each answer's body
 };
 

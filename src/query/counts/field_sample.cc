@@ -74,12 +74,13 @@ void field_sample::add(const record_view& r) {
   }
   const label_set* const labels = r.labels != nullptr ? r.labels->get() : nullptr;
   const record_origin origin{r.topic, labels};
-  add(topic_label, r.topic, field_type::text);
+  const bool is_stored = !r.topic.empty();  // The labels of a text file only describe its layout.
+  if (is_stored) add(topic_label, r.topic, field_type::text);
   for (const std::string_view level : reader_.find(level_, origin, r.text).values) {
     add(level_.name(), level, field_type::text);
   }
   const std::span<const text_field> fields = reader_.all(r.text, labels, formats_);
-  if (labels != nullptr) {
+  if (labels != nullptr && is_stored) {
     for (const label& l : labels->all()) {
       if (l.name == level_.name() || l.name == yielding_names_label) continue;
       if (l.name == inferred_service_label) continue;  // It is shown as `service_name`.
