@@ -44,6 +44,7 @@ const std::set<std::pair<std::string, scope>> declared = {
     {"/store/histogram", scope::read},
     {"/store/fields", scope::read},
     {"/store/calc", scope::read},
+    {"/store/sorted", scope::read},
     {"/store/changes", scope::read},
     {"/store/patterns", scope::read},
     {"/store/sightings", scope::read},

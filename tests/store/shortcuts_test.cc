@@ -12,6 +12,7 @@
 #include "oklog/query/list_file.h"
 #include "oklog/query/series_counts.h"
 #include "oklog/query/series_reader.h"
+#include "oklog/query/sort/sorted_lines.h"
 #include "oklog/query/sought_shapes.h"
 #include "oklog/store/scan_plan.h"
 #include "oklog/store/time_parts.h"
@@ -46,6 +47,7 @@ enum class trial_kind {
 //   every   The width of a time bucket in milliseconds. The default is one bucket in all.
 //   by      A field to group by. It may be given twice.
 //   calc    A calculation.
+//   sort    A field to sort by. The result has the first 40 lines.
 //   logql   The query for trial_kind::series.
 //   detail  A line_census::detail, as a number.
 //   absent  Searches for a list of the rare trace ID and this many IDs that do not occur.
@@ -89,6 +91,12 @@ std::vector<trial> kinds_of_trials() {
       {census, {{"detail", "0"}}},
       {census, {{"detail", "1"}}},
       {census, {{"detail", "2"}}},
+      {counts, {{"sort", "duration_ms"}}},
+      {counts, {{"sort", "status:asc"}}},
+      {counts, {{"sort", "level"}}},
+      {counts, {{"sort", "pod:asc"}}},
+      {counts, {{"calc", "percent(status>=500),count(path!~1),sum(status)"}, {"by", "app"}}},
+      {counts, {{"calc", "percent(level>=warn),count(env!=e1)"}, {"every", hour}}},
   };
 }
 
@@ -230,6 +238,7 @@ class trial_query {
       out.stats.add(s.stats());
     }
     if (total) out.text = text_of(*total);
+    if (!values("sort").empty()) out.text += fetch_sorted(*total, data, disabled);
     // With `sought`, the engine may leave out any line that has another pattern.
     if (!q_.sought) out.text += "\nmatches: " + std::to_string(out.stats.records_matched);
     return out;
@@ -247,6 +256,23 @@ class trial_query {
   }
 
  private:
+  std::string fetch_sorted(time_histogram& ranking, const opened_store& data,
+                           shortcut_set disabled) const {
+    sorted_lines lines(q_, ranking, 4000);
+    std::string text = lines.report().dump();
+    trial_query fetching({trial_kind::records, {}}, q_.erased);
+    fetching.sorted_ = &lines;
+    while (const auto round = lines.next_round()) {
+      fetching.q_ = *round;
+      CHECK(fetching.run(data, disabled).stats.records_matched <= 80);
+      text += lines.take_output();
+    }
+    coverage covered;
+    lines.report_missing({}, covered);
+    CHECK(covered.missing.empty());
+    return text;
+  }
+
   std::vector<std::string> values(std::string_view key) const {
     std::vector<std::string> found;
     for (const auto& [given, value] : asked_.params) {
@@ -275,6 +301,9 @@ class trial_query {
 
   // A LogQL query also adds its selector and line filters to `params`.
   count_question make_question(const list_ptr& list, parameters& params) const {
+    if (!values("sort").empty()) {
+      return make_ranking(sort_request::parse(values("sort")[0], 40).value(), fields_).question();
+    }
     if (asked_.kind == trial_kind::counts) {
       const std::vector<std::string> calc = values("calc");
       return calc.empty() ? count_question::make(values("by"), fields_).value()
@@ -330,6 +359,7 @@ class trial_query {
       s.absorb(std::move(work));
       if (asked_.kind == trial_kind::records) {
         s.take_records([&](const record_view& r) {
+          if (sorted_ != nullptr) sorted_->add(r);
           writer.append(text, r);
           return true;
         });
@@ -390,6 +420,7 @@ class trial_query {
   extraction fields_;
   query q_;
   std::optional<time_histogram> empty_;  // A listing has no aggregate.
+  sorted_lines* sorted_ = nullptr;
 };
 
 // Compares the results of one query under different configurations with that of the plain scan.
@@ -623,6 +654,30 @@ TEST_CASE("shortcuts: every shortcut is used, and none changes the result of any
     if (s == shortcut::template_patterns) continue;  // The next test has template blocks.
     // Only merges reuse indexes, which block_building_test.cc compares with new ones.
     if (!distributed.has(s) && s != shortcut::reuse_indexes) CHECK(all_runs.count_of(s) > 0);
+  }
+}
+
+TEST_CASE("shares: count(CONDITION) equals the number of lines that the condition selects",
+          "[store]") {
+  prng random(Catch::rngSeed());
+  varied_store store(random, false, true);
+  const opened_store data = store.open();
+  std::vector<parameters> filters = trial_filters();
+  for (const char* more : {"service_name=a1", "_stream.zone=", "path!~1", "topic=api"}) {
+    filters.push_back({{"where", more}});
+  }
+  for (const parameters& filter : filters) {
+    const auto& [key, condition] = filter.front();
+    if (key != "where" || condition.starts_with('!')) continue;
+    INFO(condition);
+    const trial_query selecting({trial_kind::counts, {filter.front()}}, store.erased());
+    const trial_query counting({trial_kind::counts, {{"calc", "count(" + condition + ")"}}},
+                               store.erased());
+    const std::uint64_t lines = selecting.run(data, shortcut_set::all()).stats.records_matched;
+    for (const shortcut_set disabled : {shortcut_set(), shortcut_set::all()}) {
+      CHECK_THAT(counting.run(data, disabled).text,
+                 Catch::Contains("\"results\":[" + std::to_string(lines) + "]"));
+    }
   }
 }
 

@@ -65,7 +65,7 @@ class Hints(oklog.Case):
                          ("tail tea level=error", 0, WEB, "-where level=error"),
                          ("query status>=500", 1, "", "-where 'status>=500'"),
                          ("query -from 1h tea|oom", 1, "", "-regex"),
-                         ("query -c -by app", 2, "", "-top app"))
+                         ("query -by app", 2, "", "-top app"))
         self.assertEqual(self.piped("query -from 1h -q zebra|yak"), (1, "", ""))
         for command, out in (("query -c -where level=error", "2\n"), ("query -q level=error", WEB), ("query /tea", WEB)):
             self.assertEqual(self.piped(command), (0, out, ""))

@@ -20,7 +20,8 @@ DURATION = re.compile(r"(?<![^ ])\d+(?:ms|[smhdwy])(?![^ ,;:)])")
 # Every command and subcommand must be in one of the next three collections. PRINT_DATA maps each command to its test
 # arguments, and the commands are run in this order.
 PRINT_DATA = {
-    "query": "tea", "tail": "", "logs": "", "grep": "tea", "changes": "", "patterns": "", "topics": "", "labels": "",
+    "query": "tea", "tail": "", "logs": "", "grep": "tea", "changes": "", "patterns": "", "fields": "",
+    "topics": "", "labels": "",
     "case add": "leak tea", "case list": "", "case show": "leak",
     "agents list": "", "agents inputs": "", "agents show": "app", "agents history": "app",
     "alert add": "oom -replace -q oom -more-than 0 -notify http://{api}/SECRET", "alert list": "", "alert show": "oom",
@@ -152,7 +153,7 @@ class WithNode(oklog.Case):
                 if self.attempt(f"{name} {arguments}", **{variable: value}).stdout.startswith(("{", "[")):
                     reached[variable].add(name)
         self.assertEqual(reached, {"OKLOG_JSON": {"agents list", "agents inputs", "status", "health", "members", "verify"},
-                                   "OKLOG_O": {"query", "tail", "logs", "patterns"}})
+                                   "OKLOG_O": {"query", "tail", "logs", "patterns", "fields"}})
 
     def test_the_json_output_of_each_command_contains_the_expected_values(self) -> None:
         self.assertEqual([(t["name"], t["lines"]) for t in self.data("topics")], [("default", 1)])

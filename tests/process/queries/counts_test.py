@@ -154,7 +154,7 @@ class Counts(oklog.Case):
         self.assertIn(b'has a field "nosuch"', done.stderr)
         for flags, why in ((("-by", "status"), b"requires -top, -every or -calc"), (("-top", "a", "-every", "1m"), b"-by"),
                            (("-every", "soon"), b"a duration"), (("-fields", "a,,b"), b"list of field names"),
-                           (("-top", "a", "-c"), b"cannot be combined"), (("-o", "xml"), b"must be text"),
+                           (("-top", "a", "-f"), b"cannot be combined"), (("-o", "xml"), b"must be text"),
                            (("-every", "1s", "-from", "30d"), b"a longer interval")):
             done = self.n.query(*flags)
             self.assertEqual((done.returncode, done.stdout), (2, b""), flags)

@@ -643,3 +643,12 @@ TEST_CASE(
   CHECK_THAT(a.missing(), Catch::Contains("-bucket.query-max"));
   CHECK(std::stoi(a.lines.at(0)) >= 20);
 }
+
+TEST_CASE("K67: a sorted result includes the lines in the bucket", "[node]") {
+  aging_cluster c(GENERATE(as<std::size_t>(), 1, 3));
+  c.start_with_old_hours();
+  const std::string sorted =
+      std::string("/store/sorted?format=raw&extract=%20(%3FP%3Cn%3E%5Cd%2B)&") + from_ever;
+  CHECK(c.get(0, sorted + "&sort=n&limit=2") == "early 99\nearly 98\n");
+  CHECK(c.get(0, sorted + "&sort=n:asc&limit=4") == "early 0\nlater 0\nrecent 0\nearly 1\n");
+}
