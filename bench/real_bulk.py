@@ -94,4 +94,6 @@ class Bulk:
         if scans := [loaded.scans for loaded in self.sets if loaded.scans]:
             tables.append(publish("A regular expression without literal text:", [scan.regex for scan in scans]))
             tables.append(publish("Output formats:", [scan.output for scan in scans]))
+        if sorting := [scan.sorting for scan in scans if scan.sorting.rows]:
+            tables.append(publish("Sorting by a field:", sorting))
         return tables

@@ -15,6 +15,7 @@ import report
 from api import Api
 from cases import Case
 from measure import Measure
+from pods import ask
 from pods_questions import LINES, Question, count
 from pods_sides import Side
 from real_logs import Logs
@@ -36,9 +37,13 @@ class Scans:
             file.writelines(line + "\n" for line in logs.lines)
         self.regex = Figures(trial.name, trial.figures.description, [(name, "ripgrep") for name in self.sides])
         self.output = Figures(trial.name, trial.figures.description, [("JSON", "plain text")])
+        self.sorting = Figures(trial.name, trial.figures.description, [("sort", "max")])
 
     def path_of(self, side: Side, **parameters: object) -> str:
-        return self.trial.path_of(side, Question("", LINES, parameters, "", count, ""))
+        return self.route_path(side, LINES, parameters)
+
+    def route_path(self, side: Side, route: str, parameters: dict[str, object]) -> str:
+        return self.trial.path_of(side, Question("", route, parameters, "", count, ""))
 
     def run(self, name: str, expected: int, **parameters: object) -> float:
         """Returns the CPU milliseconds of the first query after a restart, and checks how many lines it found."""
@@ -83,6 +88,22 @@ class Scans:
                 times[title].append(self.run(name, self.trial.lines, format=output_format))
         self.output.add_medians(f"Return all lines from {name} (CPU ms)", times)
 
+    def measure_sorting(self, side: Side) -> None:
+        """Uses the most common numeric field that has many different values, if there is one."""
+        fields = json.loads(side.get(self.route_path(side, "/store/fields", {"sample": 10000})))["fields"]
+        field = next((f["name"] for f in fields if (f["type"] == "number" or "unit" in f) and len(f["values"]) >= 10), None)
+        if field is None:
+            return
+        paths = {"sort": self.route_path(side, "/store/sorted", {"sort": field, "format": "csv", "fields": field}),
+                 "max": self.route_path(side, "/store/calc", {"calc": f'max("{field}")'})}
+        times: dict[str, list[float]] = collections.defaultdict(list)
+        for number in range(self.trial.session.args.runs):
+            report.progress(f"{self.trial.name}: sorting by {field}, run {number + 1}")
+            for title, path in paths.items():
+                self.trial.restart(side.nodes[0])
+                times[title].append(ask(side, path)[0])
+        self.sorting.add_medians(f"Find the highest values of `{field}` (CPU ms)", times)
+
     def measure(self) -> None:
         self.trial.session.say(f"{self.trial.name}: scanning all lines")
         self.measure_regex()
@@ -90,4 +111,5 @@ class Scans:
         for name in self.sides:
             self.measure_output(name)
         name, side = next(iter(self.sides.items()))
+        self.measure_sorting(side)
         report.check(self.json_has_same_text(side), f"real, {self.trial.name}, {name}: the JSON output has different lines")
