@@ -28,7 +28,9 @@ result<parameters> read_question(std::string_view text) {
   parameters all;
   while (!text.empty()) {
     std::string_view pair = take_until(text, '&');
-    if (pair.empty() || pair == upgraded_only) continue;
+    // The marker with "-2" excludes versions up to 0.6.0 (features/standing/alert_rule.h).
+    const bool is_marker = pair == upgraded_only || pair == std::string(upgraded_only) + "-2";
+    if (pair.empty() || is_marker) continue;
     TRY_LET(std::string name, http::form_decode(take_until(pair, '=')));
     TRY_LET(std::string value, http::form_decode(pair));
     all.emplace_back(std::move(name), std::move(value));

@@ -124,6 +124,7 @@ ordered_json alert_json_of(const notice& n, const settings& how, wall_time now) 
   firing.reminder = false;
   j["annotations"]["summary"] = headline(firing);
   if (n.replaced) j["annotations"]["replaced"] = "The rule was replaced.";
+  if (!n.reason.empty()) j["annotations"]["reason"] = n.reason;
   if (!n.lines.empty()) j["annotations"]["lines"] = printable_text(joined_lines(n.lines));
   if (!n.changes.empty()) j["annotations"]["changes"] = joined_lines(n.changes);
   if (!n.link.empty()) j["generatorURL"] = n.link;

@@ -74,6 +74,7 @@ ordered_json all_parts(const notice& n) {
   if (n.test) j["test"] = true;
   if (n.reminder) j["reminder"] = true;
   if (n.replaced) j["replaced"] = true;
+  if (!n.reason.empty()) j["reason"] = n.reason;
   if (!n.problem.empty()) j["problem"] = n.problem;
   if (!n.field.empty()) {
     for (const auto& [field, value] : split_combined(n.field, n.value)) {

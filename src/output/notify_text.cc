@@ -87,6 +87,7 @@ std::string whole_headline(const notice& n) {
   if (n.fires) return state + who + ": " + why_firing(n);
   if (n.replaced) return "Resolved: " + who + ": the rule was replaced";
   const std::string after = ", after " + seconds_between(n.since, n.until);
+  if (!n.reason.empty()) return "Resolved: " + who + after + ", because " + n.reason;
   if (n.problem == "unjudged")
     return "Resolved: " + who + ": the rule can be evaluated again" + after;
   if (n.problem == "excess")

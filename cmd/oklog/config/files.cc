@@ -246,7 +246,7 @@ class config_reader {
       } else if (word != "false" && word != "no") {
         return yaml_mistake(key, name + ": expected true or false");
       }
-    } else if (name.ends_with("-than")) {
+    } else if (name.ends_with("-than") || name == "min-lines") {
       const auto number = parse_number<std::uint64_t>(text);
       if (!number) return yaml_mistake(key, name + ": expected a whole number");
       form[name] = *number;
@@ -440,6 +440,7 @@ std::string typed_object::mistake(const std::string& why) const {
   std::string key = why.substr(0, why.find_first_of(":.,"));
   const std::string rest = why.substr(key.size());
   if (key == "settings") key = "set";
+  if (key == "min_lines") key = "min-lines";
   if (key == "topics") key = "topic";
   if (key.ends_with("_than")) key = key.ends_with("more_than") ? "more-than" : "fewer-than";
   auto line = lines.find(key);

@@ -193,8 +193,9 @@ bool is_alert_period(const std::string& key) {
 }
 
 void add_alert_form(ordered_json& form, const ordered_json& document) {
-  for (const std::string& key : config_keys("over more-than fewer-than new calc above below by for "
-                                            "delay expect repeat notify set template changes")) {
+  for (const std::string& key :
+       config_keys("over more-than fewer-than new calc above below by for "
+                   "min-lines during zone delay expect repeat notify set template changes")) {
     const bool each = key == "more-than" && form.contains("list");
     ordered_json value = member_in(document, each ? "each_more_than" : alert_member(key));
     if (is_alert_period(key)) {
@@ -284,8 +285,9 @@ void set_list_member(ordered_json& document, const ordered_json& form) {
 result<> apply_alert_form(ordered_json& document, const ordered_json& form,
                           const standing::receivers& receivers) {
   set_list_member(document, form);
-  for (const std::string& key : config_keys("over more-than fewer-than new calc above below by for "
-                                            "delay expect repeat notify template changes")) {
+  for (const std::string& key :
+       config_keys("over more-than fewer-than new calc above below by for "
+                   "min-lines during zone delay expect repeat notify template changes")) {
     document.erase(alert_member(key));
     if (!form.contains(key)) continue;
     document[alert_member(key)] = form[key];
@@ -391,7 +393,7 @@ result<> apply_saved_form(config_object& object, const ordered_json& form) {
 }  // namespace
 
 bool is_repeatable_key(std::string_view key) {
-  return is_among(key, "topic search q and not where extract expect notify column off");
+  return is_among(key, "topic search q and not where extract expect during notify column off");
 }
 
 bool is_switch_key(std::string_view key) {

@@ -40,7 +40,7 @@ inline constexpr std::array<config_kind, 9> config_kinds{{
     {"receivers", "receiver", "receiver", "", "topic notify set"},
     {"alerts", "alert", "alert", rule_query_keys,
      "audit list list-column list-exact over more-than fewer-than new calc above below by for "
-     "delay expect repeat notify set template changes"},
+     "min-lines during zone delay expect repeat notify set template changes"},
     {"outputs", "output", "transfer", rule_query_keys, "list list-column list-exact from to set"},
     {"inputs", "input", "input", "", ""},
     {"searches", "saved search", "search", page_query_keys, "title"},

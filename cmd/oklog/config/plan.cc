@@ -122,12 +122,20 @@ class config_planner {
          (!kind.query.empty() && change.typed->form.contains("format")))) {
       CO_TRY(co_await require_log_formats(cluster_.by, cluster_.node));
     }
+    if (kind.document == "alert" && change.typed != nullptr) {
+      const std::string text = json_text(change.after.document);
+      CO_TRY(co_await require_shares_and_hours(cluster_.by, cluster_.node, text));
+    }
     CO_TRY(co_await check_at_node(change));
     if (change.what == config_action::take_over) co_return change.joins_set;
     if (kind.document == "keep") {
       CO_TRY(co_await preview_retention(change));
     } else if (kind.document == "drop" && change.typed != nullptr) {
       CO_TRY(co_await preview_drop_rule(change));
+    }
+    if (kind.document == "alert" && change.after.document.contains("during") &&
+        !change.after.document.contains("zone")) {
+      change.preview += "This alert's hours are in UTC, because it has no `zone` key.\n";
     }
     if (kind.document == "alert" && change.typed != nullptr &&
         list_in(change.after.document, "notify").empty()) {

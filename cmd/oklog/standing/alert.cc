@@ -13,6 +13,7 @@
 #include "cmd/oklog/credentials.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/list_flags.h"
+#include "cmd/oklog/machine_zones.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/standing/mutes.h"
 #include "cmd/oklog/standing/receivers.h"
@@ -54,6 +55,8 @@ struct alert_options {
   std::string delay = "15s";
   std::string repeat = "0s";
   std::string only;
+  std::vector<std::string> periods;
+  std::string zone;
   std::vector<std::string> expect;
   std::vector<std::string> notify;
   std::string body_template;  // The path of the template file.
@@ -182,6 +185,67 @@ std::optional<int> read_condition(const flags& f, const alert_options& o,
   return std::nullopt;
 }
 
+std::optional<int> read_alert_hours(const flags& f, const alert_options& o,
+                                    standing::alert_rule& rule) {
+  for (const std::string& text : o.periods) {
+    const auto period = standing::parse_weekly_period(text);
+    if (!period) return f.wrong("during", period.error().what);
+    rule.periods.push_back(*period);
+  }
+  if (!o.periods.empty()) rule.zone = o.zone;
+  if (o.periods.empty() && f.typed("zone")) return f.wrong("zone", "has no effect without -during");
+  return std::nullopt;
+}
+
+// Describes the settings that restrict when the rule fires. Returns "" if it has none.
+std::string restrictions_text(const standing::alert_rule& rule) {
+  std::string text;
+  if (rule.calc.min_lines) text += ", with at least " + lines_word(*rule.calc.min_lines);
+  if (!rule.periods.empty()) text += ", during " + rule.hours_text();
+  return text;
+}
+
+// Formats a time in the rule's time zone, or in UTC if this machine does not have that zone.
+std::string time_in_rule_zone(env::environment env, const standing::alert_rule& rule,
+                              wall_time time) {
+  const auto zone = machine_zones(env)->named(rule.zone);
+  if (!zone) return hour_text(time);
+  const std::chrono::seconds offset((*zone)->offset_at(unix_ms(time) / 1000));
+  const std::string text = hour_text(time + offset);
+  return text.substr(0, text.rfind(' ') + 1) + rule.zone;
+}
+
+// Lists the reasons why the rule may not notify its receivers at the moment.
+std::vector<std::string> alert_notes(env::environment env, const standing::alert_rule& rule,
+                                     const api::standing_status& status) {
+  std::vector<std::string> notes = mutes_and_pause(status);
+  if (status.hours_begin) {
+    notes.push_back("outside its hours until " + time_in_rule_zone(env, rule, *status.hours_begin));
+  } else if (status.too_few_lines) {
+    notes.emplace_back("too few lines to evaluate (-min-lines)");
+  }
+  return notes;
+}
+
+// Explains how the hours affect a new rule. Returns true if the rule is able to fire right now.
+bool explain_alert_hours(env::environment env, const standing::alert_rule& rule) {
+  if (rule.periods.empty()) return true;
+  if (rule.zone.empty()) {
+    (void)say_alert("the hours are in UTC. For local time, add a flag such as -zone Europe/Berlin",
+                    exit_done);
+  }
+  const auto zone = machine_zones(env)->named(rule.zone.empty() ? "UTC" : rule.zone);
+  if (!zone) return false;
+  const wall_time now = env.clock.now();
+  const auto stretch = standing::working_hours(rule.periods, **zone).stretch_at(unix_ms(now));
+  if (stretch.open)
+    return !rule.of_silence() || stretch.begin <= unix_ms(now - rule.over - rule.delay);
+  (void)say_alert("the rule is outside its hours until " +
+                      time_in_rule_zone(env, rule, from_unix_ms(stretch.end)),
+                  exit_done);
+  return false;
+}
+
 std::optional<int> check_alert_extract(const flags& f, const alert_options& o,
                                        const std::string& body_template) {
   std::vector<std::string> used = combined_fields(o.by);
@@ -206,6 +270,7 @@ std::variant<standing::alert_rule, int> rule_of(const flags& f, alert_options& o
   if (auto code = check(f, o.asked)) return *code;
   standing::alert_rule rule;
   if (auto code = read_condition(f, o, rule)) return *code;
+  if (auto code = read_alert_hours(f, o, rule)) return *code;
   rule.question = api::format_question(question_of(o.asked));
   if (auto code = read_list(f, o.asked.pattern, fs)) return *code;
   if (o.asked.pattern.list) rule.list = o.asked.pattern.list->name();
@@ -293,23 +358,25 @@ env::awaitable<int> add_alert(http::client by, std::string node, std::string nam
     co_return say_alert(written.error().what, refused ? exit_usage : exit_error);
   }
   const std::string by_field = rule.by.empty() ? "" : " for each " + rule.by;
-  const std::string saved = text_in(parse_json(written->is.text), "question");
+  const auto stored = standing::parse_alert(written->is.text);
+  const std::string saved = stored ? stored->question : rule.question;
   const std::string topics = topics_added(rule.question, saved);
   rule.question = saved;
   (void)write_out(as_json ? rule_json(*written)
-                          : name + ": " + rule.condition() + by_field + topics + "; " +
-                                whom_of(rule) + "\n");
+                          : name + ": " + rule.condition() + by_field + restrictions_text(rule) +
+                                topics + "; " + whom_of(rule) + "\n");
   const std::string warning = co_await warning_from_lines(by, node, saved);
   if (!warning.empty()) (void)say_alert(warning, exit_done);
   const bool muted = !list_in(parse_json(written->is.text), "mutes").empty();
   if (muted) (void)say_alert(still_muted(name), exit_done);
+  const bool may_fire = explain_alert_hours(by.environment(), rule);
   if (rule.of_shapes()) {
     co_return say_alert(
         "the alert will first learn the patterns of the stored lines, and will become active once "
         "a day of logs is available",
         exit_done);
   }
-  if (rule.of_calc() || muted) co_return exit_done;
+  if (rule.of_calc() || muted || !may_fire) co_return exit_done;
   rule = standing::own_lines(name).excluded_from(rule);
   const std::string now = co_await what_is_true(by, node, rule);
   if (!now.empty()) {
@@ -382,12 +449,14 @@ env::awaitable<int> list_alerts(http::client by, std::string node, bool as_json)
   for (const api::named_edition& d : *rules) {
     const auto rule = standing::parse_alert(d.is.text);
     const api::standing_status* s = now ? status_in(*now, "alert", d.name) : nullptr;
-    rows.push_back({d.name, s == nullptr ? "unknown" : state_text(*s),
-                    rule ? rule->condition() : printable(rule.error().what),
-                    rule ? question_text(*rule) : ""});
+    rows.push_back(
+        {d.name, s == nullptr ? "unknown" : state_text(*s),
+         rule ? rule->condition() + restrictions_text(*rule) : printable(rule.error().what),
+         rule ? question_text(*rule) : ""});
     if (s == nullptr) continue;
     std::string notes = delivery_note(*s);
-    for (const std::string& one : mutes_and_pause(*s)) notes += (notes.empty() ? "" : "; ") + one;
+    const auto reasons = rule ? alert_notes(by.environment(), *rule, *s) : mutes_and_pause(*s);
+    for (const std::string& one : reasons) notes += (notes.empty() ? "" : "; ") + one;
     if (!notes.empty()) rows.back().push_back(notes);
   }
   (void)write_out(as_json ? rules_json(*rules, "alert", now ? &*now : nullptr) : alert_table(rows));
@@ -404,6 +473,8 @@ std::string shown_rule(const standing::alert_rule& rule) {
   if (rule.lasting > duration::zero()) {
     rows.push_back({"for", standing::short_duration(rule.lasting)});
   }
+  if (rule.calc.min_lines) rows.push_back({"min-lines", std::to_string(*rule.calc.min_lines)});
+  if (!rule.periods.empty()) rows.push_back({"during", rule.hours_text()});
   if (!rule.of_shapes()) rows.push_back({"delay", standing::short_duration(rule.delay)});
   for (const std::string& value : rule.expect) rows.push_back({"expects", printable(value)});
   for (const std::string& to : rule.notify) rows.push_back({"notifies", output::shown(to)});
@@ -432,13 +503,22 @@ std::string shown_patterns(const api::standing_status& s, wall_time now) {
   return text;
 }
 
+std::string alert_details(const api::alert_status& alert) {
+  if (alert.reason == standing::reason_hours_ended) return "the rule's working hours ended";
+  if (alert.reason == standing::reason_group_vanished) return "not seen for a day";
+  if (!alert.error.empty()) return printable(alert.error);
+  const bool is_share = alert.amount.find('%') != std::string::npos;
+  return (is_share ? printable(alert.amount) : lines_word(alert.count)) +
+         (alert.too_few_lines ? "; now too few lines to evaluate" : "");
+}
+
 std::string shown_alerts(const api::standing_status& s, wall_time now) {
   if (s.shapes_known) return shown_patterns(s, now);
   std::vector<std::vector<std::string>> rows;
   for (const api::alert_status& a : s.alerts) {
     const auto since = std::chrono::round<std::chrono::seconds>(now - a.since).count();
     rows.push_back({a.state, a.by.empty() ? "" : printable(a.by), "since " + age_text(since),
-                    a.error.empty() ? lines_word(a.count) : printable(a.error)});
+                    alert_details(a)});
   }
   return rule_table({"STATE", "GROUP", "DURATION", "DETAILS"}, rows);
 }
@@ -482,7 +562,8 @@ env::awaitable<int> show_alert(http::client by, std::string node, std::string na
   const api::standing_status* s = now ? status_in(*now, "alert", name) : nullptr;
   if (s != nullptr) {
     text += "state      " + state_text(*s) + "\n";
-    for (const std::string& one : mutes_and_pause(*s)) text.append(11, ' ').append(one) += '\n';
+    for (const std::string& one : alert_notes(by.environment(), *rule, *s))
+      text.append(11, ' ').append(one) += '\n';
     text += shown_alerts(*s, by.environment().clock.now());
     text += shown_late_lines(*rule, *s);
     if (!s->error.empty()) text += "trouble    " + printable(s->error) + "\n";
@@ -495,6 +576,8 @@ env::awaitable<int> test_alert(http::client by, std::string node, std::string na
   const document::title title{"alert", name};
   const auto is = co_await api::read_document(by, node, title);
   if (!is) co_return say_why(is.error());
+  const result<> supported = co_await require_shares_and_hours(by, node, is->is.text);
+  if (!supported) co_return say_alert(supported.error().what, exit_error);
   const auto told = co_await api::ask_alert_test(by, node, name, is->is.text);
   if (!told) co_return say_alert(told.error().what, exit_error);
   if (told->empty())
@@ -565,9 +648,9 @@ void declare(flags& f, alert_options& o) {
         "such as 7d");
   f.add("calc", o.calc.function,
         "instead of counting lines, evaluate one `oklog query -calc` function, such as "
-        "'p95(duration_ms)'");
+        "'p95(duration_ms)' or 'percent(status>=500)'");
   f.add("above", o.calc.above,
-        "with -calc: fire if the result is above this value, such as 800, 250ms or 3MB");
+        "with -calc: fire if the result is above this value, such as 800, 250ms, 3MB or 5%");
   f.add("below", o.calc.below, "with -calc: fire if the result is below this value");
   f.add_joined("by", o.by,
                "group lines by these fields, such as host or host,path, and alert separately for "
@@ -598,6 +681,15 @@ void declare(flags& f, alert_options& o) {
         "notifications (in a template, they are part of {{text}})");
   f.add("replace", o.replace, "replace the alert or receiver with this name, if it exists");
   f.add_json(o.json);
+  f.own_variables();  // OKLOG_ZONE is meant for agents, so it must not set -zone.
+  f.add("min-lines", o.calc.min_lines,
+        "with -calc: neither fire nor resolve while the window has fewer than this many lines (for "
+        "each value of -by)");
+  f.add("during", o.periods,
+        "fire only during these working hours, such as 'Mon-Fri 08:00-20:00', Sat,Sun or "
+        "22:00-06:00 (repeatable)");
+  f.add("zone", o.zone,
+        "time zone of -during, such as Europe/Berlin or +02:00; the default is UTC");
   f.add_positional(o.words);
 }
 
@@ -642,7 +734,9 @@ int run_alert(const std::vector<std::string>& args) {
   if (auto code = check_words(o)) return *code;
   env::real_world world(make_stderr_logger(log_level::warn), 1);
   const std::string what = o.words.front();
-  if (auto code = refuse_unless_adding(f, what, {"extract", "format", "repeat"})) return *code;
+  if (auto code = refuse_unless_adding(
+          f, what, {"extract", "format", "repeat", "min-lines", "during", "zone"}))
+    return *code;
   alert_control change{what, o.lasting, o.only};
   if (auto code = check_control(f, change)) return *code;
   std::optional<standing::alert_rule> rule;

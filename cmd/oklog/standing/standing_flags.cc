@@ -134,6 +134,9 @@ env::awaitable<result<api::named_edition>> write_rule(http::client by, std::stri
   if (q && !q->format_name.empty() && !document::is_paused(text)) {
     CO_TRY(co_await require_log_formats(by, node));
   }
+  if (of.kind == "alert") {
+    CO_TRY(co_await require_shares_and_hours(by, node, text));
+  }
   if (of.kind == "alert" && standing::needs_controls(text)) {
     CO_TRY_LET(const api::standing_report node_has, co_await api::ask_standing(by, node));
     if (!node_has.controls) {
@@ -166,6 +169,16 @@ output::settings read_settings(const std::vector<std::string>& set) {
     value += one.substr(equals + 1);
   }
   return all;
+}
+
+env::awaitable<result<>> require_shares_and_hours(http::client client, std::string node,
+                                                  std::string text) {
+  if (!standing::needs_shares_or_hours(text)) co_return result<>{};
+  CO_TRY_LET(const api::standing_report report, co_await api::ask_standing(client, node));
+  if (report.shares_and_hours) co_return result<>{};
+  co_return fail(errc::invalid,
+                 "the node runs an older version that does not support shares, -min-lines or "
+                 "working hours in alerts. Upgrade all nodes first");
 }
 
 }  // namespace oklog::cmd

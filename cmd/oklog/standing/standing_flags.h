@@ -53,4 +53,9 @@ env::awaitable<result<api::named_edition>> write_rule(http::client by, std::stri
 // Fails with errc::invalid if the node is too old for log formats, which it would ignore in a rule.
 env::awaitable<result<>> require_log_formats(http::client by, std::string node);
 
+// Fails with errc::invalid if the alert in `text` has a share, "min_lines" or working hours, and
+// the node is too old for them.
+env::awaitable<result<>> require_shares_and_hours(http::client client, std::string node,
+                                                  std::string text);
+
 }  // namespace oklog::cmd

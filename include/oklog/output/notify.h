@@ -36,6 +36,8 @@ struct notice {
   bool reminder = false;  // True if the receiver was already notified of this alert.
   // The values that the newest matching line has for the fields from template_fields().
   std::map<std::string, std::string> fields;
+  // Explains why the alert was resolved although its condition may still hold. Usually empty.
+  std::string reason = {};
 };
 
 // Returns the names of the fields that a template uses as {{field.NAME}}.

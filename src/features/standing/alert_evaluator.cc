@@ -63,6 +63,12 @@ alert_evaluator::alert_evaluator(alert_rule rule, std::int64_t now)
   for (const std::string& value : rule_.expect) find_value(value);
 }
 
+// A host that is idle over the weekend must still be expected on Monday.
+void alert_evaluator::set_hours(working_hours hours) {
+  hours_ = std::move(hours);
+  value_lifetime_ = values_last + hours_.longest_break();
+}
+
 void alert_evaluator::load_state(const alert_state& before) {
   for (const auto& [about, record] : before.alerts) {
     live_alert& a = alerts_[about];
@@ -70,7 +76,10 @@ void alert_evaluator::load_state(const alert_state& before) {
     a.is.merge(record);
     if (about.starts_with('=') && a.is.fires()) ++values_firing_;
   }
-  for (const auto& [value, when] : before.seen) note_value(value, when);
+  for (const auto& [value, when] : before.seen) {
+    note_value(value, when);
+    if (rule_.calc.min_lines) note_seen(value, when);
+  }
   for (const auto& [value, ids] : before.recent) {
     for (const ulid& id : ids) note_recent(value, id);
   }
@@ -163,7 +172,7 @@ alert_evaluator::watched* alert_evaluator::find_value(std::string_view value) {
 bool alert_evaluator::waits_for(const std::string& value) const {
   if (rule_.by.empty()) return true;
   const auto at = seen_.find(value);
-  if (at != seen_.end() && at->second.end >= evaluated_to_ - whole_ms(values_last)) return true;
+  if (at != seen_.end() && at->second.end >= evaluated_to_ - whole_ms(value_lifetime_)) return true;
   return std::find(rule_.expect.begin(), rule_.expect.end(), value) != rule_.expect.end();
 }
 
@@ -345,10 +354,13 @@ alert_evaluator::measure alert_evaluator::usual(std::int64_t now) const {
   return {now - delay_, now, lasting, terms_.over_ms};
 }
 
-void alert_evaluator::find_silence() {
+void alert_evaluator::find_silence(std::int64_t now) {
+  const hours_stretch stretch = hours_.stretch_at(now);
+  if (!stretch.open) return;
+  const std::int64_t earliest = std::max(begun_, stretch.begin + terms_.over_ms);
   const std::int64_t to = evaluated_to_ + 1;
   for (auto& [value, w] : values_) {
-    std::int64_t from = std::max({w.evaluated_to, begun_, evaluated_to_ - terms_.over_ms});
+    std::int64_t from = std::max({w.evaluated_to, earliest, evaluated_to_ - terms_.over_ms});
     if (from >= to || !waits_for(value)) continue;
     // A new "by" value can count as silent only a whole window after it first appeared.
     const auto seen = seen_.find(value);
@@ -370,7 +382,7 @@ void alert_evaluator::pass_time(std::int64_t now, std::int64_t complete_to,
   complete_to_ = std::max(complete_to_, complete_to);
   suspected_silent_.clear();
   if (rule_.of_silence()) {
-    find_silence();
+    find_silence(now);
     review_unjudged(now, missing);
   }
   if (!rule_.of_silence() || evaluated_to_ > begun_) review_all(now);
@@ -403,7 +415,26 @@ void alert_evaluator::take_verdict(const calc_verdict& verdict, std::int64_t at,
     if (!verdict.missing.empty() && a.is.fires()) hold(a.is);
   }
   excess_ = excess_ || verdict.values_left_out;
+  if (rule_.calc.min_lines) review_group_sizes(verdict, now);
   pass_time(now, at, {});
+}
+
+// Keeps the alerts of groups with too few lines firing. A group that has been absent for a day is
+// resolved, because the alert for a deleted pod, for example, would otherwise never end.
+void alert_evaluator::review_group_sizes(const calc_verdict& verdict, std::int64_t now) {
+  std::erase_if(seen_, [this](const auto& entry) { return !alerts_.contains("=" + entry.first); });
+  for (auto& [key, alert] : alerts_) {
+    if (!key.starts_with('=')) continue;
+    const std::string value = key.substr(1);
+    const auto group = verdict.group_lines.find(value);
+    const bool listed = group != verdict.group_lines.end();
+    alert.too_few_lines = alert.is.fires() && (listed ? group->second < rule_.calc.min_lines
+                                                      : !verdict.omits_large_groups);
+    if (rule_.by.empty()) continue;
+    if (listed || !verdict.missing.empty() || !seen_.contains(value)) note_seen(value, {now, now});
+    if (alert.too_few_lines && seen_.at(value).end + whole_ms(values_last) <= now)
+      resolve(key, alert, now, reason_group_vanished);
+  }
 }
 
 void alert_evaluator::review_all(std::int64_t now) {
@@ -441,13 +472,19 @@ void alert_evaluator::review_excess(std::int64_t now) {
 
 void alert_evaluator::review(const alert_key& about, live_alert& a, const measure& by,
                              std::int64_t now) {
+  const hours_stretch stretch = hours_.stretch_at(now);
+  if (!stretch.open || a.too_few_lines) return;
   const bool ever = !a.is.held.empty();
   const time_span last = ever ? a.is.held.last() : time_span();
   if (a.is.fires()) {
-    if (!ever || by.at >= last.end + by.quiet) resolve(about, a, now);
+    if (ever && by.at < last.end + by.quiet) return;
+    // The previous hours may have ended while no node was running the rule.
+    const bool hours_ended = std::max(fired_ms(a.is), last.end) < stretch.begin;
+    resolve(about, a, now, hours_ended ? reason_hours_ended : "");
     return;
   }
   if (!ever || last.end <= by.at) return;
+  if (last.end <= stretch.begin && !rule_.of_calc()) return;
   if (by.lasting > 0 && std::min(last.end, by.upto) - last.begin < by.lasting) {
     note_pending(about, a);
   } else if (rule_.of_silence() && about.starts_with('=')) {
@@ -475,6 +512,8 @@ bool alert_evaluator::confirm(const std::map<std::string, std::uint64_t>& counts
 }
 
 void alert_evaluator::fire(const alert_key& about, live_alert& a, std::int64_t now) {
+  const hours_stretch stretch = hours_.stretch_at(now);
+  if (!stretch.open) return;
   alert_record& r = a.is;
   if (about.starts_with('=')) {
     if (values_firing_ >= alerts_firing_max) {
@@ -495,17 +534,23 @@ void alert_evaluator::fire(const alert_key& about, live_alert& a, std::int64_t n
   }
   r.turn = r.fired = next_turn(r, now, true);
   r.notified.clear();
-  r.since = r.held.last().begin;
+  // A condition that outlasts a break needs a new start time, which determines the alert's ID.
+  r.since = std::max(r.held.last().begin, stretch.begin);
+  if (!r.reason.empty()) r.since = std::max(r.since, r.resolved);
+  r.reason.clear();
   while (used_starts_.contains({about, r.since})) ++r.since;
   r.resolved = 0;
   for (const std::string& target : targets_) r.told.emplace(target, 0);
   changed_.insert(about);
 }
 
-void alert_evaluator::resolve(const alert_key& about, live_alert& a, std::int64_t now) {
+void alert_evaluator::resolve(const alert_key& about, live_alert& a, std::int64_t now,
+                              std::string_view reason) {
   if (about.starts_with('=')) --values_firing_;
   a.is.turn = next_turn(a.is, now, false);
   a.is.resolved = now;
+  a.is.reason = reason;
+  a.too_few_lines = false;
   changed_.insert(about);
 }
 
@@ -533,6 +578,7 @@ bool alert_evaluator::is_reminder_due(const alert_record& r, const std::string& 
 
 void alert_evaluator::review_notices(std::int64_t now) {
   for (auto& [about, a] : alerts_) {
+    if (a.is.fires() && !hours_.stretch_at(now).open) resolve(about, a, now, reason_hours_ended);
     if (a.is.fires() || !is_muted(about, a.is)) continue;
     for (auto& [target, told] : a.is.told) {
       if (told >= a.is.fired) continue;

@@ -7,6 +7,8 @@
 // were missed. Lines that arrive more than `delay` after their window are ignored. An alert
 // resolves once its condition has been false for a whole window.
 //
+// Outside a rule's working hours, matches are still counted, but no alert fires.
+//
 // Erasing a line must not make a silence rule fire (rule E16). Because an erased line cannot be
 // read again after a restart, the saved state includes the IDs of recent matches.
 #pragma once
@@ -44,6 +46,9 @@ class alert_evaluator final : public alert_source {
  public:
   alert_evaluator(alert_rule rule, std::int64_t now);
 
+  // A rule with working hours needs this call before it is evaluated.
+  void set_hours(working_hours hours);
+  const working_hours& hours() const { return hours_; }
   void load_state(const alert_state& before) override;
   // Adapts the loaded state after the system clock has jumped by `step`. Firing alerts continue for
   // at least one window, and the time that the clock skipped does not count as silence.
@@ -72,6 +77,7 @@ class alert_evaluator final : public alert_source {
 
   // Expires mutes and schedules reminders. pass_time() calls this, so it first runs only after the
   // evaluator has caught up. An alert that resolves while it is muted is never sent.
+  // Outside the working hours, this also resolves all firing alerts.
   void review_notices(std::int64_t now);
 
   // Returns the "by" values with too few matches at silent_at(). They fire only after confirm().
@@ -92,6 +98,8 @@ class alert_evaluator final : public alert_source {
   std::vector<alert_key> firing() const override;
   // Returns the alerts that are firing or were resolved in the last few minutes.
   std::vector<alert_key> lately() const;
+  // Returns true if the alert keeps firing because its last window had fewer than "min_lines".
+  bool has_too_few_lines(const alert_key& key) const { return alerts_.at(key).too_few_lines; }
 
   alert_state take_changes() override;
   alert_state everything() const override;
@@ -108,6 +116,7 @@ class alert_evaluator final : public alert_source {
   struct live_alert {
     alert_record is;
     std::int64_t noted_end = 0;  // When the condition last held, as of the last save.
+    bool too_few_lines = false;
   };
   // The times against which an alert is evaluated.
   struct measure {
@@ -130,13 +139,14 @@ class alert_evaluator final : public alert_source {
   std::uint64_t count_erased(const std::string& value) const;
   void make_room();
   void forget_old(std::int64_t now);
-  void find_silence();
+  void find_silence(std::int64_t now);
   void review(const alert_key& about, live_alert& a, const measure& by, std::int64_t now);
   void review_all(std::int64_t now);
   void review_unjudged(std::int64_t now, const std::vector<std::string>& missing);
   void review_excess(std::int64_t now);
   void fire(const alert_key& about, live_alert& a, std::int64_t now);
-  void resolve(const alert_key& about, live_alert& a, std::int64_t now);
+  void resolve(const alert_key& about, live_alert& a, std::int64_t now, std::string_view reason);
+  void review_group_sizes(const calc_verdict& verdict, std::int64_t now);
   void note_pending(const alert_key& about, live_alert& a);
   bool is_muted(const alert_key& about, const alert_record& r) const;
   bool is_reminder_due(const alert_record& r, const std::string& target) const;
@@ -144,6 +154,8 @@ class alert_evaluator final : public alert_source {
   measure usual(std::int64_t now) const;
 
   alert_rule rule_;
+  working_hours hours_;
+  duration value_lifetime_ = values_last;  // How long a silent "by" value is still expected.
   window_terms terms_;
   std::int64_t delay_;
   std::vector<std::string> targets_;  // The receivers' keys in alert_record::told.

@@ -8,6 +8,7 @@
 #include "oklog/base/json.h"
 #include "oklog/base/percent.h"
 #include "oklog/base/text.h"
+#include "oklog/env/time_zones.h"
 #include "oklog/query/calculation.h"
 #include "oklog/query/fields.h"
 #include "oklog/query/line_groups.h"
@@ -24,6 +25,58 @@ constexpr duration delay_max = std::chrono::hours(1);
 constexpr duration lasting_max = std::chrono::hours(24 * 7);
 constexpr duration new_min = std::chrono::hours(1);
 constexpr std::size_t template_bytes_max = std::size_t{16} * 1024;
+// api::read_question() skips this parameter, but versions up to 0.6.0 reject it (rule K30).
+constexpr std::string_view shares_and_hours_marker = "window=upgraded-nodes-only-2";
+
+std::string without_hours_marker(std::string_view question) {
+  std::vector<std::string_view> parts = split(question, '&');
+  if (std::erase(parts, shares_and_hours_marker) == 0) return std::string(question);
+  return join_with(parts, "&");
+}
+
+std::string stored_alert_question(const alert_rule& rule) {
+  if (!rule.needs_shares_or_hours()) return rule.question;
+  return rule.question + (rule.question.empty() ? "" : "&") + std::string(shares_and_hours_marker);
+}
+
+std::vector<std::string> period_texts(const alert_rule& rule) {
+  std::vector<std::string> texts(rule.periods.size());
+  std::ranges::transform(rule.periods, texts.begin(), format_weekly_period);
+  return texts;
+}
+
+result<> read_working_hours(const ordered_json& document, alert_rule& rule) {
+  std::vector<std::string> texts;
+  rule_reader read(document);
+  read.texts("during", texts, weekly_periods_max);
+  read.text("zone", rule.zone);
+  if (read.wrong()) return *read.wrong();
+  for (const std::string& text : texts) {
+    const result<weekly_period> period = parse_weekly_period(text);
+    if (!period) return wrong_part("during", period.error().what);
+    rule.periods.push_back(*period);
+  }
+  if (rule.zone.empty()) return {};
+  if (texts.empty()) return wrong_part("zone", "this option has no effect without during");
+  if (rule.zone.starts_with("local") || !env::check_zone_name(rule.zone)) {
+    return wrong_part("zone",
+                      "expected a time zone that is the same on every node, such as Europe/Berlin, "
+                      "UTC or +02:00");
+  }
+  return {};
+}
+
+result<> check_window_fits_hours(const alert_rule& rule) {
+  if (!rule.of_silence()) return {};
+  const duration needed = rule.over + rule.delay + rule.lasting;
+  const duration longest = working_hours(rule.periods).longest_opening();
+  if (needed < longest) return {};
+  return wrong_part("during", "the alert could never fire, because its hours last at most " +
+                                  short_duration(longest) + " at a time, but it needs more than " +
+                                  short_duration(needed) +
+                                  " to detect missing lines (-over plus -delay and -for). Shorten "
+                                  "the window or extend the hours");
+}
 
 result<> check_calc_rule(const alert_rule& rule) {
   if (!rule.list.empty()) return wrong_part("calc", "this option cannot be combined with a list");
@@ -120,6 +173,9 @@ result<> read_controls(const json& from, alert_rule& rule) {
 
 result<> check_rule(const alert_rule& rule) {
   TRY(api::parse_question(rule.question));
+  TRY(check_window_fits_hours(rule));
+  if (rule.calc.min_lines && !rule.of_calc())
+    return wrong_part("min_lines", "this option requires calc, such as percent(status>=500)");
   if (rule.by.size() > field_name_bytes_max) return wrong_part("by", "the field name is too long");
   if (combined_fields(rule.by).size() > combined_fields_max) {
     return wrong_part("by",
@@ -163,6 +219,14 @@ std::string alert_rule::condition(const std::string& amount) const {
   return "more than " + std::to_string(more_than.value_or(0)) + within + each;
 }
 
+std::string alert_rule::hours_text() const {
+  return join_with(period_texts(*this), " and ") + " (" + (zone.empty() ? "UTC" : zone) + ")";
+}
+
+bool alert_rule::needs_shares_or_hours() const {
+  return !periods.empty() || calc.min_lines || !calc.condition().empty();
+}
+
 bool alert_rule::is_muted(std::string_view key, std::int64_t at) const {
   return std::ranges::any_of(mutes, [&](const alert_mute& m) {
     if (unix_ms(m.until) <= at) return false;
@@ -183,6 +247,7 @@ result<alert_rule> parse_alert(std::string_view text) {
   alert_rule rule;
   rule_reader read(from);
   read.text("question", rule.question);
+  rule.question = without_hours_marker(rule.question);
   read.text("list", rule.list);
   read.time("over", rule.over, over_min, over_max);
   read.number("more_than", rule.more_than, 0);
@@ -191,6 +256,7 @@ result<alert_rule> parse_alert(std::string_view text) {
   read.text("calc", rule.calc.function);
   read.text("above", rule.calc.above);
   read.text("below", rule.calc.below);
+  read.number("min_lines", rule.calc.min_lines, 1);
   read.text("by", rule.by);
   read.time("for", rule.lasting, duration(), lasting_max);
   read.time("delay", rule.delay, duration(), delay_max);
@@ -203,6 +269,7 @@ result<alert_rule> parse_alert(std::string_view text) {
   read.time("repeat", rule.repeat, over_min, over_max, "4h");
   if (read.wrong()) return *read.wrong();
   TRY(read_controls(parse_json(text), rule));
+  TRY(read_working_hours(from, rule));
   TRY(read_list_threshold(from, rule));
   TRY(rule.of_shapes() ? check_counts_nothing(from) : check_threshold(rule));
   TRY(check_rule(rule));
@@ -211,7 +278,7 @@ result<alert_rule> parse_alert(std::string_view text) {
 
 std::string to_json(const alert_rule& rule) {
   ordered_json j;
-  j["question"] = rule.question;
+  j["question"] = stored_alert_question(rule);
   if (!rule.list.empty()) j["list"] = rule.list;
   if (rule.of_shapes()) {
     j["new"] = in_days_if_whole(rule.new_within);
@@ -228,6 +295,9 @@ std::string to_json(const alert_rule& rule) {
     j["delay"] = short_duration(rule.delay);
     j["expect"] = rule.expect;
   }
+  if (rule.calc.min_lines) j["min_lines"] = *rule.calc.min_lines;
+  if (!rule.periods.empty()) j["during"] = period_texts(rule);
+  if (!rule.zone.empty()) j["zone"] = rule.zone;
   j["notify"] = rule.notify;
   j["settings"] = rule.settings;
   j["template"] = rule.body_template;
@@ -237,6 +307,22 @@ std::string to_json(const alert_rule& rule) {
   if (rule.paused_until) j["paused_until"] = format_rfc3339(*rule.paused_until);
   for (const alert_mute& m : rule.mutes) j["mutes"].push_back(alert_mute_json.write(m));
   return json_text(j);
+}
+
+std::string normalized_alert(std::string_view text, const alert_rule& rule) {
+  const ordered_json given = parse_ordered_json(text);
+  ordered_json normalized = given;
+  const bool marked = text_in(given, "question") != rule.question;
+  if (marked != rule.needs_shares_or_hours()) normalized["question"] = stored_alert_question(rule);
+  if (!rule.periods.empty()) normalized["during"] = period_texts(rule);
+  return normalized == given ? std::string(text) : json_text(normalized);
+}
+
+bool needs_shares_or_hours(std::string_view text) {
+  const json document = parse_json(text);
+  const calc_limit limit{text_in(document, "calc"), "", ""};
+  return !list_in(document, "during").empty() || count_in(document, "min_lines") > 0 ||
+         !limit.condition().empty();
 }
 
 std::string list_of_job(std::string_view text) {
@@ -315,6 +401,9 @@ std::string page_link(const std::string& page, const alert_rule& rule, const std
   }
   if (rule.of_shapes()) p.emplace_back("tab", "patterns");
   if (rule.of_calc()) add_chart(p, rule.calc.function);
+  if (const std::string counted = rule.calc.condition();
+      !counted.empty() && rule.calc.below.empty())
+    p.emplace_back("where", counted);
   p.emplace_back("from", format_rfc3339(from_unix_ms(from)));
   p.emplace_back("to", format_rfc3339(from_unix_ms(to)));
   std::string link = page + (page.ends_with('/') ? "ui/?" : "/ui/?");

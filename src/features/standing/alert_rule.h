@@ -15,6 +15,11 @@
 // instead of ignoring the list and counting every line. For the same reason, a rule with
 // "calc":"p95(took)" uses "above":"2s" or "below" as its threshold.
 //
+// A rule with "calc" may have "min_lines":20, and any rule may have "during":["Mon-Fri
+// 08:00-20:00"] and "zone":"Europe/Berlin". Versions up to 0.6.0 would ignore these keys, so the
+// stored "question" of such a rule has a marker that they reject. alert_rule::question never
+// contains that marker.
+//
 // alert_controls.h describes "repeat", "mutes" and "paused_until".
 #pragma once
 
@@ -27,6 +32,7 @@
 #include <vector>
 
 #include "features/standing/calc_limit.h"
+#include "features/standing/working_hours.h"
 #include "oklog/base/result.h"
 #include "oklog/base/time.h"
 
@@ -68,6 +74,8 @@ struct alert_rule {
   duration repeat{};     // The interval between reminders, or zero if there are none.
   std::optional<wall_time> paused_until;
   std::vector<alert_mute> mutes;
+  std::vector<weekly_period> periods;  // "during". If empty, the rule may fire at any time.
+  std::string zone;                    // The time zone of `periods`. If empty, they are in UTC.
 
   // Returns true if the alert with this key (alert_state.h) is muted at `at`, in unix milliseconds.
   bool is_muted(std::string_view key, std::int64_t at) const;
@@ -81,11 +89,20 @@ struct alert_rule {
   // Describes the condition, as in "more than 3 in 5m", "none in 1h" or "patterns not seen in 7d".
   // A calculated `amount` is included, as in "p95(took) is 3s, above 2s in 5m".
   std::string condition(const std::string& amount = "") const;
+  // Describes the working hours, as in "Mon-Fri 08:00-20:00 (Europe/Berlin)".
+  std::string hours_text() const;
+  // Returns true if only nodes with cluster::sorting_format can evaluate the rule.
+  bool needs_shares_or_hours() const;
 };
 
 // The `invalid` error states the expected value. output/notify.h checks the addresses in `notify`.
 result<alert_rule> parse_alert(std::string_view text);
 std::string to_json(const alert_rule& rule);
+// Returns `text`, from which `rule` was parsed, with its periods in canonical form and with the
+// marker for older versions added or removed. Text that needs neither change is returned as it is.
+std::string normalized_alert(std::string_view text, const alert_rule& rule);
+// Works like alert_rule::needs_shares_or_hours(), but avoids the cost of compiling the query.
+bool needs_shares_or_hours(std::string_view text);
 
 // Returns the name of the list that an alert or managed output uses, or an empty string.
 std::string list_of_job(std::string_view text);

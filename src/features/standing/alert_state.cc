@@ -43,6 +43,7 @@ constexpr json_struct alert_record_json([](auto& f, auto& r) {
   f.optional("lines", r.lines);
   f.optional("missing", r.missing);
   f.optional("notified", r.notified);
+  f.optional("reason", r.reason);
   f("resolved", r.resolved);
   f("since", r.since);
   f.optional("told", r.told);
@@ -100,7 +101,7 @@ std::size_t alert_samples::drop_erased(const erased_records& list) {
 
 void alert_record::merge(const alert_record& other) {
   const auto details = [](auto& r) {
-    return std::tie(r.count, r.lines, r.missing, r.line_ids, r.amount, r.fields);
+    return std::tie(r.count, r.lines, r.missing, r.line_ids, r.amount, r.fields, r.reason);
   };
   if (turn == other.turn) {
     // Both nodes have the same value of `turn`. The earlier start time wins, and for the other

@@ -23,6 +23,10 @@ using alert_key = std::string;
 inline constexpr std::string_view key_unjudged = "?";  // The rule cannot be evaluated.
 inline constexpr std::string_view key_excess = "+";    // There are too many alerts or values.
 
+// These codes explain why an alert was resolved although its condition may still hold.
+inline constexpr std::string_view reason_hours_ended = "hours_ended";
+inline constexpr std::string_view reason_group_vanished = "group_vanished";
+
 using sample_fields = std::map<std::string, std::string>;
 
 // Holds the newest matching lines for one "by" value.
@@ -54,6 +58,7 @@ struct alert_record : alert_samples {
   std::string amount = {};                    // The last "calc" result that broke the limit.
   // For rules with reminders, when each receiver was last notified of the alert's current state.
   std::map<std::string, std::int64_t> notified = {};
+  std::string reason = {};  // One of the codes above if the alert is resolved. Usually empty.
 
   bool fires() const { return turn % 2 == 1; }
   void merge(const alert_record& other);
@@ -86,7 +91,8 @@ struct late_total {
 
 struct alert_state {
   std::map<alert_key, alert_record, std::less<>> alerts;
-  // When each value was first and last seen, in ms. Only silence rules with "by" use this.
+  // When each value was first and last seen, in ms. Only rules with "by" use this, if they
+  // detect silence or have "min_lines".
   std::map<std::string, time_span, std::less<>> seen;
   // Only rules for new patterns use these maps. `shapes` is keyed by a hash of the rule's settings,
   // so a changed rule learns from scratch. A message holds its patterns in `lines` and `count`.

@@ -252,7 +252,8 @@ void shape_evaluator::pass_time(std::int64_t now) {
   const auto is_recent = [now](const auto& message) {
     return std::abs(now - message.second.since) < as_ms(shape_message_interval);
   };
-  if (has_unreported_ && std::ranges::none_of(messages_, is_recent)) report(now);
+  if (has_unreported_ && hours_.stretch_at(now).open && std::ranges::none_of(messages_, is_recent))
+    report(now);
   forget_messages(now);
 }
 
@@ -337,6 +338,7 @@ void shape_evaluator::mark_notified(const pending_notice& news) {
 
 std::vector<alert_key> shape_evaluator::firing() const {
   std::vector<alert_key> all;
+  if (!hours_.stretch_at(now_).open) return all;
   for (const auto& [about, message] : messages_) {
     const bool recent = now_ < message.since + as_ms(shape_message_fires_for);
     if (recent && !message.lines.empty()) all.push_back(about);

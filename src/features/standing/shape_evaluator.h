@@ -13,6 +13,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "features/standing/alert_source.h"
@@ -32,6 +33,9 @@ class shape_evaluator final : public alert_source {
   // REQUIRES: rule.of_shapes().
   shape_evaluator(alert_rule rule, std::int64_t now);
 
+  // Patterns that are found outside these hours are saved, and reported when the hours begin.
+  void set_hours(working_hours hours) { hours_ = std::move(hours); }
+  const working_hours& hours() const { return hours_; }
   // Patterns from before `end`, when a restored cluster was resumed, are learned but not reported.
   void skip_gap(std::int64_t end) { memory_.learns_to = gap_end_ = end; }
   // Records the timestamp of the oldest line in the rule's topics, whether or not it matches.
@@ -92,6 +96,7 @@ class shape_evaluator final : public alert_source {
   bool is_due(const alert_record& message, std::size_t target) const;
 
   alert_rule rule_;
+  working_hours hours_;
   std::int64_t window_;
   std::int64_t step_;                 // The granularity of saved times and of sweeps.
   std::string basis_;                 // The key of `memory_` in the saved state.

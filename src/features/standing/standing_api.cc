@@ -27,6 +27,9 @@ constexpr json_struct alert_status_json([](auto& f, auto& a) {
   f("count", a.count);
   f("error", a.error);
   f.optional("shapes", a.shapes);
+  f.optional("amount", a.amount);
+  f.optional("reason", a.reason);
+  f.optional("too_few_lines", a.too_few_lines);
 });
 
 constexpr json_struct late_status_json([](auto& f, auto& l) {
@@ -59,12 +62,15 @@ constexpr json_struct standing_status_json([](auto& f, auto& s) {
   f.optional("mutes", s.mutes, standing::alert_mute_json);
   f.optional("late", s.late, late_status_json);
   f.optional("late_unchecked", s.late_unchecked);
+  f.optional("hours_begin", s.hours_begin);
+  f.optional("too_few_lines", s.too_few_lines);
 });
 
 constexpr json_struct standing_report_json([](auto& f, auto& r) {
   f("standing", r.standing, standing_status_json);
   f("missing", r.missing);
   f.optional("controls", r.controls);
+  f.optional("shares_and_hours", r.shares_and_hours);
 });
 
 constexpr json_struct title_json([](auto& f, auto& t) {
@@ -92,6 +98,7 @@ env::awaitable<result<>> handle_standing(standing_service& service,
   if (team.none()) co_return co_await out.send_error(403, needs_all_topics);
   standing_report all = co_await service.report();
   all.controls = true;
+  all.shares_and_hours = true;
   if (!team.every()) standing::keep_alerts_of(team, documents.shelf(), all);
   co_return co_await out.send_json(200, to_json(all), http::json_headers::utf8_no_store);
 }

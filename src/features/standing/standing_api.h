@@ -25,6 +25,11 @@
 // A paused alert has "paused_by", and "paused_until" if it resumes automatically. A muted alert has
 // "mutes", as in its document. The response has "controls":true if the node supports these keys.
 //
+// A rule that is outside its working hours has "hours_begin":RFC 3339. A rule or an alert whose
+// last window had fewer than "min_lines" has "too_few_lines":true. An alert may also have the
+// "amount" and "reason" of its alert_record. A node that supports these keys sends
+// "shares_and_hours":true.
+//
 // The route requires access to all topics, except that a client with the `alert` permission sees
 // the alerts for its own topics. Nodes use the following routes among themselves:
 //
@@ -55,6 +60,9 @@ struct alert_status {
   std::uint64_t count = 0;  // The number of matches in the window at the last evaluation.
   std::string error;        // The reason why the notification failed.
   std::vector<std::string> shapes = {};
+  std::string amount = {};
+  std::string reason = {};
+  bool too_few_lines = false;
 };
 
 // Describes the matches that arrived too late to count.
@@ -88,12 +96,15 @@ struct standing_status {
   std::vector<standing::alert_mute> mutes = {};
   std::optional<late_status> late = {};
   bool late_unchecked = false;  // True if some late lines of the last day were not examined.
+  std::optional<wall_time> hours_begin = {};
+  bool too_few_lines = false;
 };
 
 struct standing_report {
   std::vector<standing_status> standing;
   std::vector<std::string> missing;
   bool controls = false;  // True if the node supports mutes, reminders and timed pauses.
+  bool shares_and_hours = false;
 };
 
 std::string to_json(const standing_report& r);

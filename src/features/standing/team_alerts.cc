@@ -149,7 +149,7 @@ result<std::string> complete_alert(const access::principal& who, const document:
   TRY_LET(alert_rule rule, parse_alert(text));
   if (who.may(access::scope::admin)) {
     TRY_LET(const bool named, resolve_receivers(rule, receivers_in(all)));
-    return named ? to_json(rule) : std::string(text);
+    return named ? to_json(rule) : normalized_alert(text, rule);
   }
   TRY_LET(rule.question, question_within(who.topics_for(access::scope::alert), rule.question));
   if (!rule.list.empty()) return document::alert_needs_admin.with({{"what", "list"}});

@@ -1,6 +1,7 @@
 #include "features/config/node/config_feature.h"
 
 #include "features/config/node/config_sets.h"
+#include "features/standing/alert_zone.h"
 #include "features/standing/team_alerts.h"
 #include "node/documents/document_keeper.h"
 #include "node/lists/list_shelf.h"
@@ -97,6 +98,10 @@ env::awaitable<result<>> handle_config_check(const node_core& core, const http::
                                              http::responder& out) {
   const result<std::string> body = check_config_change(core, r);
   if (!body) co_return fail(errc::invalid, body.error().what);
+  if (text_in(parse_json(r.body), "kind") == "alert") {
+    const std::string rule = json_text(member_in(parse_json(*body), "document"));
+    CO_TRY(co_await standing::check_alert_zone(core.env, rule));
+  }
   co_return co_await out.send_json(200, *body, http::json_headers::utf8_no_store);
 }
 

@@ -282,6 +282,9 @@ api::alert_status status_of_alert(const standing::alert_evaluator& evaluator,
   api::alert_status s;
   s.state = r.fires() ? "firing" : "resolved";
   s.since = from_unix_ms(r.since);
+  if (r.fires()) s.amount = r.amount;
+  s.reason = r.reason;
+  s.too_few_lines = evaluator.has_too_few_lines(about);
   if (about == standing::key_unjudged) {
     if (r.fires()) s.state = "unjudged";
     for (const std::string& who : r.missing) s.error += (s.error.empty() ? "" : "; ") + who;

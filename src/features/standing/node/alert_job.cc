@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "features/standing/alert_zone.h"
 #include "features/standing/node/alert_feed.h"
 #include "features/standing/node/alert_sender.h"
 #include "features/standing/node/calc_feed.h"
@@ -92,6 +93,7 @@ class alert_job final : public standing_job {
   std::unique_ptr<alert_input> make_feed();
   env::awaitable<void> judge();
   env::awaitable<void> show_regularly();
+  env::awaitable<bool> load_hours();
   env::awaitable<bool> load_state();
   void hide_erased();
   env::awaitable<void> obey_erasures();
@@ -193,6 +195,8 @@ env::awaitable<void> alert_job::show_regularly() {
 }
 
 env::awaitable<void> alert_job::judge() {
+  const bool has_hours = co_await load_hours();
+  if (!has_hours) co_return;
   if (counts_) counts_->skip_gap(gap_end_);
   if (shapes_) shapes_->skip_gap(gap_end_);
   const bool remembered = co_await load_state();
@@ -224,6 +228,29 @@ env::awaitable<void> alert_job::judge() {
   senders_done_ = true;
   changed_.notify();
   co_await saving.join();
+}
+
+// Returns false if the job is stopped before the rule's time zone can be loaded.
+env::awaitable<bool> alert_job::load_hours() {
+  const standing::alert_rule& rule = evaluator_.rule();
+  while (!stopping_) {
+    const result<time_zone> zone = co_await standing::load_alert_zone(env_, rule.zone);
+    if (zone) {
+      const standing::working_hours hours(rule.periods, *zone);
+      if (counts_) counts_->set_hours(hours);
+      if (shapes_) shapes_->set_hours(hours);
+      setup_trouble_.clear();
+      co_return true;
+    }
+    if (setup_trouble_.empty()) trouble_at_ = env_.clock.boot();
+    setup_trouble_ = zone.error().what;
+    sight_.note_failure(setup_trouble_);
+    if (stopping_) break;
+    (void)co_await changed_.wait_for(read_retry_after);
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) break;
+  }
+  co_return false;
 }
 
 // Returns false if the job is stopped before the state can be read.
@@ -375,6 +402,10 @@ api::standing_status alert_job::status() const {
   }
   if (feed_) feed_->describe(s);
   late_.describe(s);
+  if (!feed_ && !setup_trouble_.empty()) s.state = "waiting";
+  const standing::working_hours& hours = shapes_ ? shapes_->hours() : counts_.value().hours();
+  const standing::hours_stretch stretch = hours.stretch_at(unix_ms(env_.clock.now()));
+  if (!stretch.open) s.hours_begin = from_unix_ms(stretch.end);
   const auto is_unjudged = [](const api::alert_status& a) { return a.state == "unjudged"; };
   auto blind = sight_.unjudged();
   if (blind && std::ranges::none_of(s.alerts, is_unjudged)) s.alerts.push_back(std::move(*blind));

@@ -45,6 +45,10 @@ output::notice notice_of(const alert_identity& who, const standing::alert_rule& 
   if (about == standing::key_unjudged) n.problem = "unjudged";
   if (about == standing::key_excess) n.problem = "excess";
   n.condition = rule.condition(fires ? record.amount : "");
+  if (!fires && record.reason == standing::reason_hours_ended)
+    n.reason = "the rule's working hours ended";
+  if (!fires && record.reason == standing::reason_group_vanished)
+    n.reason = "this group has not been seen for a day";
   n.of_shapes = rule.of_shapes();
   if (n.problem.empty() && !n.of_shapes) {
     n.field = rule.by;

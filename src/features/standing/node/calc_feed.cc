@@ -22,12 +22,13 @@ std::string url_of_calc(const std::string& node, const standing::alert_rule& rul
   const auto ms = [](wall_time t) {
     return static_cast<std::uint64_t>(std::max<std::int64_t>(0, unix_ms(t)));
   };
-  std::string url = node + "/store/calc?calc=" + percent_encode(rule.calc.function) +
+  std::string url = node + "/store/calc?calc=" + percent_encode(rule.calc.requested_functions()) +
                     "&from=" + format(ulid::lowest(ms(end - rule.over) + 1)) +
                     "&to=" + format(ulid::highest(ms(end)));
   if (!rule.by.empty()) {
     url +=
         "&by=" + percent_encode(rule.by) + "&limit=" + std::to_string(standing::alerts_firing_max);
+    if (rule.calc.min_lines) url += "&min_lines=" + std::to_string(*rule.calc.min_lines);
   }
   return rule.question.empty() ? url : url + "&" + rule.question;
 }
@@ -92,7 +93,11 @@ env::awaitable<void> calc_feed::evaluate() {
       with_.sight.note_failure(trouble_);
     }
     const duration longest = judged_ ? calc_pause_max : calc_retry_max;
-    ask_at_ = env_.clock.boot() + std::min(rule.over / calcs_in_window, longest);
+    duration pause = std::min(rule.over / calcs_in_window, longest);
+    const wall_time now = env_.clock.now();
+    const standing::hours_stretch stretch = evaluator_.hours().stretch_at(unix_ms(now));
+    if (!stretch.open) pause = std::min<duration>(pause, from_unix_ms(stretch.end) - now);
+    ask_at_ = env_.clock.boot() + pause;
   }
   if (judged_) with_.sight.note_nothing_missed();
   if (!with_.steps.any()) evaluator_.review_notices(unix_ms(env_.clock.now()));
@@ -121,6 +126,7 @@ env::awaitable<result<>> calc_feed::judge_window(wall_time end) {
     co_return fail(errc::unavailable, verdict.missing);
   }
   trouble_ = verdict.missing;
+  too_few_lines_ = verdict.too_few_lines;
   if (verdict.lacks_fields) {
     trouble_ = "no recent matching line has the fields required for " + rule.calc.function;
     if (!rule.by.empty()) trouble_ += " by " + rule.by;
@@ -133,6 +139,7 @@ env::awaitable<result<>> calc_feed::judge_window(wall_time end) {
 
 void calc_feed::describe(api::standing_status& status) const {
   if (status.error.empty()) status.error = trouble_;
+  status.too_few_lines = judged_ && too_few_lines_;
   for (const standing::alert_key& about : evaluator_.lately()) {
     status.alerts.push_back(status_of_alert(evaluator_, about, unix_ms(env_.clock.now())));
   }

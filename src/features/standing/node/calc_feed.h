@@ -38,6 +38,7 @@ class calc_feed final : public alert_input {
   // The end of the last window that includes all late matches since the previous evaluation.
   std::optional<wall_time> late_window_end_;
   bool judged_ = false;  // True if the last evaluation succeeded.
+  bool too_few_lines_ = false;
   std::string trouble_;
 };
 

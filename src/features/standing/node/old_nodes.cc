@@ -106,6 +106,10 @@ bool understands_job(const cluster::member& m, const document::title& of, std::s
   if (!member_reads(m, cluster::receivers_format) && !newer_feature_of_job(text).empty()) {
     return false;
   }
+  if (!member_reads(m, cluster::sorting_format) && of.kind == "alert" &&
+      standing::needs_shares_or_hours(text)) {
+    return false;
+  }
   if (!member_reads(m, cluster::log_formats_format) && names_log_format(text)) return false;
   if (!member_reads(m, cluster::documents_v2_format) && is_alert_on_shapes(of, text)) return false;
   return member_reads(m, cluster::search_format) || !is_misread_by_old_nodes(of, text);

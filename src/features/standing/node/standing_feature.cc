@@ -2,6 +2,7 @@
 
 #include "features/standing/alert_controls.h"
 #include "features/standing/alert_rule.h"
+#include "features/standing/alert_zone.h"
 #include "features/standing/node/alert_lists.h"
 #include "features/standing/node/old_nodes.h"
 #include "features/standing/node/search_check.h"
@@ -45,6 +46,24 @@ result<> check_nodes_control(std::string_view text, const new_formats& formats) 
                                  "the end time of a pause. Upgrade all nodes first");
 }
 
+result<> check_nodes_have_hours(std::string_view text, const new_formats& formats) {
+  const std::vector<ulid> older = formats.outdated(cluster::sorting_format);
+  if (older.empty() || document::is_paused(text) || !standing::needs_shares_or_hours(text))
+    return {};
+  return fail(errc::invalid, "node " + formats.name_of(older.front()) +
+                                 " runs an older version that does not support shares, -min-lines "
+                                 "or working hours in alerts. Upgrade all nodes first");
+}
+
+// Checks that the time zone and the log format that a job names exist.
+env::awaitable<result<>> check_job_references(const node_core& core, bool is_alert,
+                                              std::string text) {
+  if (is_alert) {
+    CO_TRY(co_await standing::check_alert_zone(core.env, text));
+  }
+  co_return co_await check_log_format(std::move(text), core.queries.local.formats(), core.formats);
+}
+
 }  // namespace
 
 standing_feature::standing_feature(const node_core& core)
@@ -77,13 +96,14 @@ void standing_feature::add_document_kinds() {
     TRY(check_nodes_combine(text, formats));
     TRY(check_nodes_calculate(text, formats));
     TRY(check_nodes_control(text, formats));
+    TRY(check_nodes_have_hours(text, formats));
     return check_nodes_know(text, formats.outdated(cluster::documents_v2_format));
   };
   core_.documents.add_kind("alert", with_list_check(with_search_check(check_any_alert, formats),
                                                     core_.lists, formats, cluster::lists_format));
   for (const char* kind : {"alert", "transfer"}) {
-    core_.documents.set_judge(kind, [this](const document::title&, std::string text) {
-      return check_log_format(std::move(text), core_.queries.local.formats(), core_.formats);
+    core_.documents.set_judge(kind, [this](const document::title& title, std::string text) {
+      return check_job_references(core_, title.kind == "alert", std::move(text));
     });
   }
   core_.documents.keep_state_if("alert", standing::watches_the_same);
