@@ -148,6 +148,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (size == 0) return 0;
   const std::string_view text(reinterpret_cast<const char*>(data) + 1, size - 1);
   if (data[0] == 'a') check_round_trip(text, standing::parse_alert, as_json);
+  if (data[0] == 'w')
+    check_round_trip(text, standing::parse_weekly_period, standing::format_weekly_period);
   if (data[0] == 'r') check_round_trip(text, standing::parse_receiver, as_json);
   if (data[0] == 'd') check_round_trip(text, drop::parse_rule, drop::rule_text);
   if (data[0] == 'D') check_drop_responses(text);

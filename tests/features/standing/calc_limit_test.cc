@@ -85,4 +85,49 @@ TEST_CASE(
   CHECK_FALSE(fires_after(10, {}));
 }
 
+TEST_CASE("calc alerts: the limit of a share must be a clear and reachable percentage") {
+  for (const char* limit : {"5%", "5", "0.5 %", "0%"})
+    CHECK(check_limit({"percent(a>1)", limit, ""}));
+  for (const char* limit : {"0.05", "100%", "101", "-1%", "5s", "%"})
+    CHECK_FALSE(check_limit({"percent(a>1)", limit, ""}));
+  CHECK(check_limit({"percent(a>1)", "", "100%"}));
+  CHECK_FALSE(check_limit({"percent(a>1)", "", "0%"}));
+  CHECK_FALSE(parse_alert(R"({"more_than":1,"min_lines":20})"));
+}
+
+TEST_CASE("calc alerts: a group with too few lines neither fires nor resolves") {
+  const alert_rule rule =
+      parse_alert(R"j({"calc":"percent(a>1)","above":"5%","min_lines":20,"by":"app"})j").value();
+  std::int64_t now = 1'800'000'000'000;
+  alert_evaluator e(rule, now);
+  alert_state journal;
+  // Each call starts from the saved state, as another node would after a failover.
+  const auto fires_after = [&](int minutes, const std::string& rows) {
+    const calc_verdict verdict = judge_calc(rule.calc, calc_answer("percent", rows)).value();
+    e = alert_evaluator(rule, now);
+    e.load_state(journal);
+    for (int i = 0; i < minutes; ++i) {
+      now += 60'000;
+      e.take_verdict(verdict, now - 15'000, now);
+      journal.merge(e.take_changes());
+    }
+    return !e.firing().empty();
+  };
+  CHECK_FALSE(fires_after(10, R"({"value":"a","lines":19,"results":[100,19]})"));
+  CHECK_FALSE(fires_after(10, R"({"value":"a","lines":20,"results":[5,1]})"));
+  REQUIRE(fires_after(1, R"({"value":"a","lines":20,"results":[10,2]})"));
+  CHECK(e.record("=a").amount == "10% (2 of 20)");
+  CHECK(fires_after(30 * 60, R"({"value":"a","lines":19,"results":[0,0]})"));
+  CHECK(fires_after(20 * 60, ""));
+  CHECK(e.has_too_few_lines("=a"));
+  SECTION("the alert resolves once enough healthy lines arrive") {
+    CHECK_FALSE(fires_after(1, R"({"value":"a","lines":20,"results":[0,0]})"));
+    CHECK(journal.alerts.at("=a").reason.empty());
+  }
+  SECTION("the alert resolves once its group has been absent for a day") {
+    CHECK_FALSE(fires_after(5 * 60, ""));
+    CHECK(journal.alerts.at("=a").reason == "group_vanished");
+  }
+}
+
 }  // namespace oklog::standing

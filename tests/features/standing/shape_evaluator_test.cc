@@ -269,4 +269,22 @@ TEST_CASE("new shapes: lines with a corrected level are learned for one period a
   CHECK_FALSE(added.is_learning_corrections(rig.now));
 }
 
+TEST_CASE("new shapes: patterns from outside the working hours survive a failover") {
+  const working_hours hours({parse_weekly_period("08:00-20:00").value()});
+  shape_rig rig;  // The rig starts at midnight.
+  const auto fail_over = [&] {
+    rig.save();
+    rig.restart();
+    rig.evaluator->set_hours(hours);
+  };
+  rig.evaluator->set_hours(hours);
+  rig.see("no route");
+  CHECK(rig.after(60 * minute_ms).empty());
+  fail_over();
+  CHECK(rig.after(419 * minute_ms).empty());
+  CHECK(rig.after(minute_ms) == shape_list{"no route"});
+  fail_over();
+  CHECK(rig.after(day_ms).empty());
+}
+
 }  // namespace oklog::standing::shape_test

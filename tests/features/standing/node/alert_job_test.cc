@@ -6,6 +6,7 @@
 #include <catch2/catch.hpp>
 
 #include "node/one_node.h"
+#include "node/whole_nodes.h"
 #include "oklog/base/json.h"
 #include "oklog/http/server.h"
 
@@ -427,4 +428,72 @@ TEST_CASE("alert job: new patterns are not reported until a full day of earlier 
   n.world.run_for(5s);
   REQUIRE(hook.calls.size() == 1);
   CHECK(hook.calls[0].body["lines"] == json{"bad password for root"});
+}
+
+namespace {
+
+// Returns a zoneinfo file in which it is now 01:58, and the clocks jump from 02:00 to 03:00.
+std::string zone_before_summer(wall_time now) {
+  const std::int64_t change = unix_ms(now) / 60'000 * 60 + 120;
+  const std::int64_t winter = 7200 - change % 86'400;
+  std::string bytes = "TZif" + std::string(28, '\0');
+  const auto append = [&bytes](std::int64_t number, int size) {
+    while (size-- > 0) bytes += static_cast<char>(number >> (8 * size));
+  };
+  for (const int count : {1, 2, 0}) append(count, 4);  // The numbers of changes, offsets and names.
+  append(change, 4);
+  append(1, 1);
+  for (const std::int64_t offset : {winter, winter + 3600}) {
+    append(offset, 4);
+    append(0, 2);
+  }
+  return bytes;
+}
+
+}  // namespace
+
+TEST_CASE("working hours: a rule follows summer time, and notifies only once despite a failover",
+          "[node]") {
+  whole_nodes c(3);
+  c.start_all();
+  REQUIRE(c.all_see(3));
+  hook_host hook(c.world);
+  const std::string zone = zone_before_summer(c.client_env().clock.now());
+  for (std::size_t i = 0; i < 3; ++i)
+    c.host(i).stored().plant_file("/usr/share/zoneinfo/Test", zone);
+  const std::string text = R"({"question":"q=bad","more_than":0,"over":"1h","zone":"Test",)"
+                           R"("during":["02:30-03:03"],"notify":["http://hook/"]})";
+  REQUIRE(c.world.run(api::write_document(http::client(c.client_env()),
+                                          "http://" + c.host(0).ip() + ":7650", {"alert", "a"},
+                                          text, document::version())));
+  REQUIRE(c.send(0, "bad 1\n"));
+  c.world.run_for(40s);
+  const api::standing_status status =
+      api::parse_standing(c.get(0, "/standing")).value().standing.at(0);
+  CHECK(status.hours_begin.has_value());
+  CHECK(hook.calls.empty());
+  const bool fails_while_firing = GENERATE(false, true);
+  if (fails_while_firing) c.world.run_for(100s);
+  for (std::size_t i = 0; i < 3; ++i) {
+    if (c.id(i) == status.node) c.kill(i);
+  }
+  c.world.run_for(5min);
+  REQUIRE(hook.states() == state_list{"firing", "resolved"});
+  CHECK(hook.calls[0].body["since"] == format_rfc3339(status.hours_begin.value_or(wall_time())));
+  CHECK(hook.calls[1].body["reason"] == "the rule's working hours ended");
+}
+
+TEST_CASE("working hours: a missing time zone is reported until it is installed", "[node]") {
+  one_node n(5);
+  REQUIRE(n.start());
+  alert_runner alert(n, R"("more_than":0,"during":["8-20"],"zone":"Test")");
+  alert.begin();
+  n.world.run_for(70s);
+  CHECK(alert.job->status().state == "waiting");
+  CHECK(alert.job->status().alerts.at(0).state == "unjudged");
+  n.client.stored().plant_file("/usr/share/zoneinfo/Test",
+                               zone_before_summer(n.client.env().clock.now()));
+  n.world.run_for(20s);
+  CHECK(alert.job->status().state == "running");
+  CHECK(alert.job->status().hours_begin.has_value());
 }

@@ -99,6 +99,22 @@ TEST_CASE("K30: an alert on a calculated value is rejected until all nodes suppo
   CHECK_THAT(refused.error().what, Catch::Contains("alerts can only count lines"));
 }
 
+TEST_CASE("K30: shares, min_lines and working hours are rejected until all nodes support them") {
+  rule_nodes c(2);
+  c.config[1].reads = cluster::all_formats & ~cluster::sorting_format;
+  c.start_all();
+  REQUIRE(c.all_see(2));
+  for (const std::string text :
+       {R"j({"calc":"percent(a>1)","above":"5%"})j", R"j({"calc":"count(a>1)","above":"5"})j",
+        R"({"calc":"rate","above":"1","min_lines":5})", R"({"more_than":0,"during":["Mon"]})"}) {
+    const auto refused = c.world.run(api::write_document(
+        http::client(c.client_env()), c.url(0), {"alert", "a"}, text, document::version()));
+    REQUIRE_FALSE(refused);
+    CHECK_THAT(refused.error().what, Catch::Contains("does not support shares"));
+  }
+  CHECK(c.add(1));
+}
+
 TEST_CASE("K30: mutes, reminders and timed pauses are rejected until all nodes support them") {
   rule_nodes c(2);
   c.config[1].reads = cluster::all_formats & ~cluster::alert_controls_format;
