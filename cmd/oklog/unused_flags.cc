@@ -32,8 +32,9 @@ constexpr std::string_view agent_or_once = "agent,once";
 constexpr unused_rule unused_rules[] = {
     // These flags belong to other subcommands.
     {"alert pause,alert resume,alert remove,alert disallow,alert receivers remove",
-     "*,extract,format,for,only,repeat"},
-    {"alert list,alert show,alert test,alert receivers", "*,extract,format,json,for,only,repeat"},
+     "*,extract,format,for,only,repeat,min-lines,during,zone"},
+    {"alert list,alert show,alert test,alert receivers",
+     "*,extract,format,json,for,only,repeat,min-lines,during,zone"},
     {"alert allow", "list-column,list-exact"},
     {"standing pause,standing resume,standing remove",
      "*,extract,format,list,list-column,list-exact"},
