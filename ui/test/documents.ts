@@ -15,6 +15,7 @@ export class Documents {
   private readonly past = new Map<string, (Document & { before: string })[]>(); // Earlier versions, newest first.
   running: object[] = []; // Extra entries for GET /standing, besides those derived from the documents.
   missing: string[] = [];
+  supportsHours = true;
   refusal = ""; // The error message with which changes are rejected.
   refused?: RegExp; // Matches the "alert/NAME" keys whose changes are rejected. Undefined means all.
   private versions = 0;
@@ -36,7 +37,7 @@ export class Documents {
       const state = d.document.paused ? "paused" : "running";
       return [{ kind, name, version: d.version, state, node: "01KAHX4Z5S0000000000000000", to: d.document.to ?? "", alerts: [] }];
     });
-    return { standing: [...named, ...rest], missing: this.missing };
+    return { standing: [...named, ...rest], missing: this.missing, shares_and_hours: this.supportsHours };
   }
 
   async answer(path: string, req: IncomingMessage, res: ServerResponse): Promise<void> {

@@ -103,6 +103,18 @@ export class Mock {
       await write(res, all.slice(i, i + 1000).map((l) => JSON.stringify(l) + "\n").join(""));
     res.end();
   };
+  // Sorts by the number at the start of a logfmt value, and ignores its unit.
+  sorted: Answer = (p, res) => {
+    const [field, direction] = p.get("sort")!.split(":");
+    const valueOf = (l: Line) => new RegExp(`\\b${field}=(\\S+)`).exec(l.line ?? "")?.[1];
+    const amount = (l: Line) => parseFloat(valueOf(l)!);
+    const matches = found(this.lines, new URLSearchParams([...p].filter(([name]) => name !== "limit")));
+    const withField = matches.filter(valueOf);
+    const lines = withField.filter((l) => !Number.isNaN(amount(l))).sort((a, b) => (direction === "asc" ? 1 : -1) * (amount(a) - amount(b)));
+    const leftOut = { without_field: matches.length - withField.length, other_kinds: withField.length - lines.length };
+    const summary = { coverage: "full", missing: [], sorted: { field, kind: "number", matches: matches.length, lines: lines.length, ...leftOut } };
+    ok(res).end([...lines.slice(0, Number(p.get("limit") ?? 20)), summary].map((j) => JSON.stringify(j) + "\n").join(""));
+  };
   histogram: Answer = (p, res) => {
     const total = found(this.lines, p).length;
     json(res, { from_ms: 0, width_ms: 1, total, counts: [total], answer: { coverage: "full" } });
@@ -183,6 +195,7 @@ export class Mock {
     const conditions = url.searchParams.getAll("where").length;
     if (conditions > 0) res.setHeader("X-Oklog-Where", String(conditions));
     if (url.pathname === "/store/query") return void (await this.query(url.searchParams, res, req));
+    if (url.pathname === "/store/sorted") return void (await this.sorted(url.searchParams, res, req));
     if (url.pathname === "/store/histogram")
       return void (await this.histogram(url.searchParams, res, req));
     if (url.pathname === "/store/fields") return void (await this.fields(url.searchParams, res, req));

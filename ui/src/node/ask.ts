@@ -20,11 +20,13 @@ export function markSignedIn(): void {
 export const olderNode = {
   where: text("This node runs an older version that does not support conditions."),
   search: text("This node runs an older version that does not support this search."),
+  sort: text("This node runs an older version that does not support sorting by a field."),
 };
 
 // Fetches a URL, but returns an error response if the node ignored `search`, because the result would be unfiltered.
 async function fetchChecked(url: string, init: RequestInit): Promise<Response> {
   const response = await fetch(url, init);
+  if (response.status === 404 && url.includes("/store/sorted?")) return new Response(olderNode.sort, { status: 400 });
   const hasSearch = /\/store\/(?!search\?)\w+\?(.*&)?search=/.test(url);
   if (!response.ok || !hasSearch || response.headers.has("X-Oklog-Search")) return response;
   void response.body?.cancel().catch(() => {});

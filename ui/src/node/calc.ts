@@ -7,7 +7,7 @@ import { askCounted, type Counted } from "./counted.ts";
 import { count, list, part, text } from "./json.ts";
 
 export interface Calculation {
-  unit: string; // Either "seconds", "bytes" or empty.
+  unit: string; // Either "seconds", "bytes", "percent" or empty.
   estimated: readonly boolean[]; // For each function, true if its result is an estimate.
   rows: readonly CalcRow[];
   from: number; // The start time in ms, or NaN if the result is not a time series.

@@ -1,6 +1,6 @@
 // A record as the page keeps it, and how one line of the node's NDJSON becomes one.
 
-import { asText, entries, isObject, list, parseJson, part, text, time } from "./json.ts";
+import { asText, count, entries, isObject, list, parseJson, part, text, time } from "./json.ts";
 import { sourcesOf, type Sources } from "./sources.ts";
 
 export interface LogRecord {
@@ -14,6 +14,7 @@ export interface LogRecord {
   level?: string; // as the node reads it; left out if the line has none
   service?: string; // likewise
   formatFields?: [string, string][]; // The fields that the line's log format provides, which only the node can read.
+  fieldValue?: string; // The value of a field that the query requested, other than the level and the service.
 }
 
 export const serviceField = "service_name";
@@ -34,6 +35,14 @@ export interface Coverage {
   onDisksSince?: number; // older records are only in a bucket (ms)
   sources?: Sources; // what those who write have handed over
   explain?: unknown; // Describes how the query was executed. See explain.ts.
+  sorted?: SortSummary;
+}
+
+export interface SortSummary {
+  matches: number;
+  lines: number; // The number of matches that were sorted.
+  withoutField: number;
+  otherKinds: number; // The number of matches whose value is not of the most frequent kind.
 }
 
 export type Parsed =
@@ -60,6 +69,8 @@ function readRecord(j: unknown): Parsed {
   if (level) record.level = level;
   const service = text(part(j, "fields"), serviceField);
   if (service && service !== noService) record.service = service;
+  const requested = entries(j, "fields").find(([name]) => name !== "level" && name !== serviceField);
+  if (requested) record.fieldValue = String(requested[1]);
   return { kind: "record", record };
 }
 
@@ -86,6 +97,9 @@ export function readCoverage(j: unknown): Coverage {
   if (text(j, "on_disks_since")) coverage.onDisksSince = time(j, "on_disks_since");
   if (sources) coverage.sources = sources;
   if (part(j, "explain")) coverage.explain = part(j, "explain");
+  const sorted = part(j, "sorted");
+  const n = (key: string) => count(sorted, key) ?? 0;
+  if (sorted) coverage.sorted = { matches: n("matches"), lines: n("lines"), withoutField: n("without_field"), otherKinds: n("other_kinds") };
   return coverage;
 }
 

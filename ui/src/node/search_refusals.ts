@@ -23,7 +23,7 @@ const known: readonly (readonly [RegExp, string])[] = [
 export function ownWords(status: number, reason: string): string | undefined {
   if (status === 429) return t("The node is busy with other searches. Try again in a moment.");
   if (status === 414) return t("The search is too long. Remove some terms.");
-  if (reason === olderNode.search || reason === olderNode.where) return t(reason);
+  if (Object.values<string>(olderNode).includes(reason)) return t(reason);
   for (const [like, words] of known) {
     const found = like.exec(reason);
     if (!found) continue;

@@ -11,6 +11,8 @@ export interface Fired {
   state: string; // firing, unjudged, resolved
   since: number; // ms
   lines: number; // The number of lines in the window at the last evaluation, or the number of new patterns.
+  amount: string; // The result of the rule's function, such as "7.5% (9 of 120)", or empty.
+  tooFewLines: boolean;
   shapes: string[]; // The latest new patterns. The list is empty for a rule that counts lines.
   error: string; // The reason why the notification failed.
 }
@@ -32,6 +34,8 @@ export interface Standing {
   alerts: Fired[];
   shapesKnown?: number; // Set only for a rule that detects new patterns.
   begins?: number; // The time at which the rule starts to report new patterns, in ms.
+  tooFewLines: boolean; // True if the last window had fewer lines than the rule requires.
+  hoursBegin?: number; // If the rule is outside its working hours, the time at which they next begin, in ms.
   holds: Hold[]; // The pause and any mutes that apply to an alert.
 }
 
@@ -45,10 +49,12 @@ export interface Hold {
 export interface AllStanding {
   all: Standing[];
   missing: string[]; // The nodes that did not respond.
+  supportsHours?: true; // Set if the node supports working hours and a minimum number of lines.
 }
 
 export function readStanding(answer: unknown): AllStanding {
-  return { all: list(answer, "standing").flatMap(readOne), missing: texts(answer, "missing") };
+  const support = part(answer, "shares_and_hours") === true && { supportsHours: true as const };
+  return { all: list(answer, "standing").flatMap(readOne), missing: texts(answer, "missing"), ...support };
 }
 
 function readOne(j: unknown): Standing[] {
@@ -61,6 +67,7 @@ function readOne(j: unknown): Standing[] {
     refused: n("refused"), refusedIn: text(j, "refused_in"),
     error: text(j, "error"), errorS: count(j, "error_s"), alerts: list(j, "alerts").map(readFired),
     shapesKnown: count(j, "shapes_known"), begins: text(j, "begins") ? time(j, "begins") : undefined,
+    hoursBegin: time(j, "hours_begin") || undefined, tooFewLines: part(j, "too_few_lines") === true,
     holds: list(j, "mutes").map((m) => ({ paused: false, only: text(m, "only"), who: text(m, "who"), until: time(m, "until") })),
   };
   const who = text(j, "paused_by");
@@ -71,6 +78,7 @@ function readOne(j: unknown): Standing[] {
 function readFired(j: unknown): Fired {
   return {
     by: text(j, "by"), state: text(j, "state"), since: time(j, "since"),
+    amount: text(j, "amount"), tooFewLines: part(j, "too_few_lines") === true,
     lines: count(j, "count") ?? 0, shapes: texts(j, "shapes"), error: text(j, "error"),
   };
 }

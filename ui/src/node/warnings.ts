@@ -5,6 +5,8 @@ import { list } from "./json.ts";
 import type { Notice } from "./said.ts";
 
 export async function askWarnings(question: string, stopped: AbortSignal): Promise<Notice[]> {
-  const { json } = await getJson(`../store/search?${question}`, { stopped });
+  const params = new URLSearchParams(question);
+  params.delete("window"); // Nodes add this parameter to a rule so that older nodes reject the rule.
+  const { json } = await getJson(`../store/search?${params.toString()}`, { stopped });
   return list(json, "warnings") as Notice[];
 }

@@ -2,7 +2,7 @@
 
 import { setPattern, type Search, type Window } from "./search.ts";
 
-export type Route = "query" | "stream" | "histogram" | "fields" | "labels" | "calc" | "patterns" | "why" | "changes";
+export type Route = "query" | "sorted" | "stream" | "histogram" | "fields" | "labels" | "calc" | "patterns" | "why" | "changes";
 
 // The API's largest unit of duration is the hour, so days are converted to hours.
 const apiDuration = (window: Window) => window.replace(/\d+d/, (days) => `${24 * parseInt(days)}h`);
@@ -15,7 +15,7 @@ export function ask(route: Route, s: Search, more: Record<string, string> = {}):
   const p = new URLSearchParams(route === "stream" ? {} : timesOf(s));
   p.set("q", s.q);
   setPattern(p, s);
-  if (route === "query" || route === "stream") p.set("format", "json");
+  if (route === "query" || route === "sorted" || route === "stream") p.set("format", "json");
   p.set("summary", "true"); // The final summary line proves that the response was not truncated.
   for (const [name, value] of Object.entries(more)) p.set(name, value);
   return `../store/${route}?${p.toString()}`;

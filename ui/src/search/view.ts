@@ -1,5 +1,5 @@
 // The view determines whether results are shown as lines, services, patterns or numbers, and which earlier period they
-// are compared with. These settings are part of the UI's URL, but are never sent to a node directly.
+// are compared with. These settings are part of the UI's URL.
 
 import { t } from "../words/words.ts";
 
@@ -8,7 +8,8 @@ export const baselines = ["", "similar", "rest", "time", "earlier"] as const;
 export const comparisons = ["", "1h", "1d", "7d"] as const;
 export const rankings = ["weight", "rare", "growth", "frequent"] as const;
 export const statistics = ["avg", "p50", "p95", "p99", "max", "sum"] as const; // These apply to numeric fields.
-export const allStatistics = ["count", "rate", "distinct", ...statistics] as const;
+export const conditionStatistics = ["percent", "matching"] as const; // These apply to the lines that meet a condition.
+export const allStatistics = ["count", "rate", ...conditionStatistics, "distinct", ...statistics] as const;
 
 export type Tab = (typeof tabs)[number];
 export type Comparison = (typeof comparisons)[number];
@@ -19,15 +20,20 @@ export interface View {
   tab: Tab;
   against: (typeof baselines)[number]; // The baseline to compare the lines with. If empty, the UI chooses one.
   compare: Comparison; // The earlier period that is drawn behind the histogram, or empty for none.
-  sort: string; // The column to sort by, highest first. It applies only while a condition sets a lower bound for it.
+  sort: string; // The field to sort the lines by (see sort.ts), or empty for time order.
   rank: Ranking; // The sort order of patterns.
   since: string; // Shows only patterns that are new since this duration, time or "version=VALUE". Empty shows all.
   stat: Statistic;
   field: string; // The numeric field to show. If empty, the UI chooses one.
+  condition: string; // The condition of "percent" and "matching".
   by: string; // The field to group the numbers by, or empty.
 }
 
-export const plainView: View = { tab: "lines", against: "", compare: "", sort: "", rank: "weight", since: "", stat: "p95", field: "", by: "" };
+export const errorCondition = "level>=error";
+
+export const plainView: View = {
+  tab: "lines", against: "", compare: "", sort: "", rank: "weight", since: "", stat: "p95", field: "", condition: errorCondition, by: "",
+};
 
 const names = Object.keys(plainView) as (keyof View)[];
 const allowed: Partial<Record<keyof View, readonly string[]>> = {

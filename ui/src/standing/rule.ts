@@ -12,6 +12,7 @@ import { perSecond } from "../words/quantities.ts";
 export interface Rule {
   overMs: number; // The length of the window.
   calc?: string; // If set, the rule evaluates this function instead of the number of lines.
+  minLines?: number; // A window with fewer lines neither fires nor resolves the alert.
   more?: number; // The rule fires above this threshold.
   fewer?: number; // The rule fires below this threshold.
   forMs: number; // How long the condition must hold before the rule fires.
@@ -60,7 +61,7 @@ export function judgeCalculated({ from, width, rows, unit }: Calculation, rule: 
   const series = new Map<string, number[]>();
   for (const row of rows.filter(({ group }) => group === "value" || group === "all")) {
     if (!series.has(row.value)) series.set(row.value, [...none]);
-    series.get(row.value)![(row.from - from) / width] = row.results[0] ?? NaN;
+    series.get(row.value)![(row.from - from) / width] = row.lines < (rule.minLines ?? 0) ? NaN : (row.results[0] ?? NaN);
   }
   const all = [...series.values()];
   const lines = none.map((_, i) => nearestToFiring(all.map((s) => s[i]!), rule));
@@ -75,6 +76,8 @@ export function nearestToFiring(all: number[], { fewer }: Rule): number {
 // Nodes treat a field such as duration_ms as a plain number, so a threshold of "2 s" is converted to 2000.
 export function limitFor(calc: string, typed: string): string {
   const limit = typed.replaceAll(" ", "");
+  // A fraction such as 0.05 gets no percent sign, because it may mean 5%. The node rejects it and explains why.
+  if (unitOf(calc) === "percent") return Number(limit) >= 1 ? `${limit}%` : limit;
   const plain = /[smh]$/.test(limit) && quantityOf(limit) * perSecond[unitOf(calc)]!;
   return plain ? String(Number(plain.toPrecision(12))) : limit;
 }
@@ -92,6 +95,7 @@ export function fires(lines: number, { more, fewer }: Rule): boolean {
 function timesFired(lines: readonly number[], rule: Rule, parts: number, width: number): number {
   let [times, held, quiet, firing] = [0, 0, 0, false];
   for (const n of lines) {
+    if (rule.minLines && Number.isNaN(n)) continue;
     if (fires(n, rule)) {
       quiet = 0;
       if (!firing && held++ * width >= rule.forMs) {
@@ -117,9 +121,9 @@ export function durationMs(written: string): number {
 
 export function ruleOf(document: unknown): Rule {
   const calc = text(document, "calc");
-  const limit = (name: string) => (text(document, name) ? quantityOf(text(document, name)) : undefined);
+  const limit = (name: string) => (text(document, name) ? quantityOf(text(document, name).replace(/%$/, "")) : undefined);
   return {
-    ...(calc && { calc }),
+    ...(calc && { calc, minLines: count(document, "min_lines") }),
     overMs: durationMs(text(document, "over")) || durationMs("5m"),
     more: count(document, "more_than") ?? limit("above"),
     fewer: count(document, "fewer_than") ?? limit("below"),

@@ -4,8 +4,9 @@
 import { signal } from "@preact/signals";
 import { removeDocument, writeDocument, type SaveResult } from "../node/documents.ts";
 import type { DocumentKind, DocumentVersion, Kind } from "../node/standing.ts";
+import { t } from "../words/words.ts";
 import { adminToken } from "./login.ts";
-import { lookAtStanding } from "./standing.ts";
+import { lookAtStanding, standing } from "./standing.ts";
 
 let typed = "";
 export const asksToken = signal(false);
@@ -34,6 +35,11 @@ export async function withAdminToken<K extends DocumentKind = Kind>(
 
 // `replaces` is the version that the user last saw, or empty for a new document.
 export function saveStanding(mine: Pick<DocumentVersion, "kind" | "name" | "document">, replaces: string): Promise<SaveResult> {
+  // An older node could save the rule without these settings.
+  if ((mine.document.during || mine.document.min_lines) && standing.value && !standing.value.supportsHours) {
+    const text = t("This node runs an older version that does not support working hours or a minimum number of lines.");
+    return Promise.resolve({ kind: "refused", why: { text } });
+  }
   return withAdminToken((token) => writeDocument(mine, replaces, token));
 }
 

@@ -1,15 +1,18 @@
 // Manages the fields that are shown as columns.
 
 import { toAddress } from "../search/search.ts";
-import { editDraft, results } from "./page.ts";
+import { sortOf } from "../search/sort.ts";
+import { changeSort, editDraft, results } from "./page.ts";
 
 export const isColumn = (name: string): boolean => results.value.search.columns.includes(name);
 
 // Updates the URL without starting a new search, so that expanded lines and the scroll position are preserved.
+// Removing the column that the lines are sorted by is an exception, because it restores the time order.
 export function toggleColumn(name: string): void {
   const shown = results.value;
   const columns = isColumn(name) ? shown.search.columns.filter((c) => c !== name) : [...shown.search.columns, name];
-  shown.setColumns(columns);
   editDraft({ columns });
+  if (isColumn(name) && sortOf(shown.search)?.name === name) return changeSort("");
+  shown.setColumns(columns);
   history.replaceState(history.state, "", toAddress(shown.search));
 }

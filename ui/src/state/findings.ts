@@ -52,7 +52,7 @@ export function linesOf(fact: Fact, { search }: Results): Search {
   const isNew = ({ text }: Term) => !` ${show.search} `.includes(` ${text} `) || !text.startsWith(`${serviceField}=`);
   const typed = `${own ? textOf(own.terms.filter(isNew)) : `(${search.typed})`} ${show.search}`.trim();
   const conditions = show.extract ? withCondition(search.conditions, { kind: "extract", text: show.extract }) : search.conditions;
-  const view = { ...search.view, tab: "lines" as const };
+  const view = { ...search.view, tab: "lines" as const, sort: "" };
   return { ...search, typed, conditions, window: "absolute", from: startOf(fact), to: show.to, live: false, line: "", view };
 }
 

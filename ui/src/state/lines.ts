@@ -48,6 +48,17 @@ export class Lines {
     return fresh;
   }
 
+  // Replaces all lines, and returns them in the order of the batch. Lines that were already present keep their keys.
+  replace(batch: readonly LogRecord[]): Line[] {
+    const lines = batch.map((r) => {
+      const known = this.all[this.firstFrom(r.ulid)];
+      return known && isSame(known, r) ? known : { ...r, key: keys++ };
+    });
+    this.all = [...lines].sort(byUlid);
+    this.chars = lines.reduce((sum, l) => sum + l.line.length, 0);
+    return lines;
+  }
+
   isOver(most: Limits): boolean {
     return this.all.length > most.rows || this.chars > most.chars;
   }

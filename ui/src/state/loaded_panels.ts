@@ -4,10 +4,11 @@
 import { sleep } from "../base/wait.ts";
 import { collectInto, readAnswer } from "../node/answer.ts";
 import { readCalculation } from "../node/calc.ts";
-import { readDocuments, readHistory, type Past } from "../node/documents.ts";
+import { readDocuments, readHistory, readRefusal, type Past } from "../node/documents.ts";
 import { readHistogram } from "../node/histogram.ts";
 import { readProgress } from "../node/progress.ts";
 import type { LogRecord } from "../node/record.ts";
+import type { Notice } from "../node/said.ts";
 import type { DocumentVersion, Kind } from "../node/standing.ts";
 import { askWarnings } from "../node/warnings.ts";
 import { ask } from "../search/ask.ts";
@@ -49,6 +50,7 @@ const typingPauseMs = 300;
 interface Judging {
   judged?: Judged;
   done: boolean;
+  refusal?: Notice;
 }
 
 // Simulates an alert rule on the stored lines. If `by` names a field, each of its values is evaluated separately.
@@ -63,15 +65,17 @@ export function useJudged(question: string, rule: Rule, by: string, shown: Range
     const steps = rule.calc ? { calc: rule.calc, buckets: String(windows) } : { every: `${spans.every}ms` };
     const more = { ...steps, from, to, progress: "1", ...(by && { by, limit: String(judgedValuesMax) }) };
     const p = new URLSearchParams(question);
+    p.delete("window"); // Nodes add this parameter to a rule so that older nodes reject the rule.
     for (const [name, value] of Object.entries(more)) p.set(name, String(value));
     let judged: Judged | undefined;
+    let refusal: Notice | undefined;
     const end = await readProgress(`../store/${rule.calc ? "calc" : "histogram"}?${p.toString()}`, stale, (answer) => {
       const [h, calculated] = [readHistogram(answer), readCalculation(answer)];
       if (h) judged = judge(h, rule, by !== "", spans.judged);
       if (calculated) judged = judgeCalculated(calculated, rule, spans.judged);
       if (judged) show({ judged, done: false });
-    });
-    return { judged, done: end === "whole" };
+    }, (response, body) => (refusal = readRefusal(response, body)));
+    return { judged, refusal, done: end === "whole" };
   };
   const last: Judging | undefined = useLoaded(load, [question, JSON.stringify(rule), by, shown.from, shown.to]);
   return last ?? { done: false };

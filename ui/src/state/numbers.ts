@@ -4,8 +4,8 @@ import { calculate, type Calculation, type CalcRow } from "../node/calc.ts";
 import { sum, type Histogram } from "../node/histogram.ts";
 import type { Range } from "../search/range.ts";
 import { everySpan } from "../search/spans.ts";
-import { fieldTest, functionOf, narrowed, needsField, needsNumbers, unitOf } from "../search/statistic.ts";
-import { statistics, type Statistic } from "../search/view.ts";
+import { fieldTest, functionOf, narrowed, needsCondition, needsField, needsNumbers, unitOf } from "../search/statistic.ts";
+import { conditionStatistics, statistics, type Statistic } from "../search/view.ts";
 import type { Counter } from "./counted.ts";
 import { spansMax } from "./recount.ts";
 
@@ -26,16 +26,19 @@ export interface Group extends Pick<CalcRow, "group" | "value" | "lines"> {
 export const curvesMax = 6; // More curves would be hard to tell apart.
 
 // Returns the statistics that the table shows next to the number of lines.
-export const columnsOf = (stat: Statistic): readonly Statistic[] => (needsNumbers(stat) ? statistics : [needsField(stat) ? stat : "rate"]);
+export function columnsOf(stat: Statistic): readonly Statistic[] {
+  if (needsCondition(stat)) return conditionStatistics;
+  return needsNumbers(stat) ? statistics : [needsField(stat) ? stat : "rate"];
+}
 
 export const countNumbers: Counter<Numbers> = async (s, range, stale, show) => {
   const { stat, field, by } = s.view;
   const order = [...new Set([stat, ...columnsOf(stat)])]; // The node ranks groups by the first statistic.
   const lines = needsField(stat) ? narrowed(s, fieldTest(field)) : s;
   const askFor = (stats: readonly Statistic[], more = {}) =>
-    calculate(lines, range, { calc: stats.map((name) => functionOf(name, field)).join(), ...(by && { by }), ...more }, stale);
+    calculate(lines, range, { calc: stats.map((name) => functionOf(name, s.view)).join(), ...(by && { by }), ...more }, stale);
   const whole = await askFor(order);
-  const table = whole.value && tableOf({ ...whole.value, unit: whole.value.unit || unitOf(functionOf(stat, field)) }, order);
+  const table = whole.value && tableOf({ ...whole.value, unit: whole.value.unit || unitOf(functionOf(stat, s.view)) }, order);
   if (!table || whole.state !== "done" || Number.isNaN(range.from + range.to)) return { ...whole, value: table };
   show?.({ ...whole, state: "counting", value: table });
   const overTime = await askFor([stat], everySpan(range, spansMax()));
@@ -67,7 +70,7 @@ export function withCurves(table: Numbers, { from, width, rows }: Calculation, r
     return share < 0.5 ? null : rate! / share;
   };
   const withPoints = (g: Group): Group => {
-    const points = new Array<number | null>(length).fill(needsNumbers(table.stat) ? null : 0);
+    const points = new Array<number | null>(length).fill(needsNumbers(table.stat) || table.stat === "percent" ? null : 0);
     for (const row of inside) if (row.group === g.group && row.value === g.value) points[spanOf(row)] = row.results[0] ?? null;
     return { ...g, points: table.stat === "rate" ? points.map(wholeRate) : points };
   };

@@ -6,6 +6,7 @@ import { said } from "../node/said.ts";
 import { chipsOf, isWord, typedChip, withChips, type Chip } from "../search/chips.ts";
 import { asTerm, same, withCondition, type Condition } from "../search/condition.ts";
 import { asksForAll, emptySearch, fromAddress, toAddress, translated, type Search } from "../search/search.ts";
+import { sortOf, withSort } from "../search/sort.ts";
 import { nothingTyped, type Mark, type ParsedSearch } from "../search/terms.ts";
 import { formEnd, shownTime, typedTime } from "../search/typed_time.ts";
 import { Matcher } from "../text/matcher.ts";
@@ -16,6 +17,7 @@ import { LookBack, unaskedMs } from "./look_back.ts";
 import { whyNothing } from "./nothing_found.ts";
 import { clearNotices, sayOutcome, showNotice } from "./notices.ts";
 import { alreadyParsed, parse, parseOnceSignedIn } from "./parsing.ts";
+import { SortedResults } from "./sorted_results.ts";
 import { forgetSources } from "./sources.ts";
 import { remember } from "./searches.ts";
 import { Results, type Start } from "./results.ts";
@@ -53,6 +55,10 @@ export function go(next: Search, start: Start = {}): void {
 // Applies `part` to the contents of the search bar, and runs the search.
 export function change(part: Partial<Search>): void {
   go({ ...draft.value, line: "", ...part });
+}
+
+export function changeSort(sort: string): void {
+  go(withSort(draft.value, sort));
 }
 
 export function addCondition(condition: Condition): void {
@@ -137,7 +143,7 @@ function close(): void {
 
 function open(s: Search, parsed: ParsedSearch, start: Start = {}): void {
   document.title = (s.typed.trim() || s.q || t("everything")) + " · oklog";
-  const mine = s.live ? new LiveResults(s, start) : new Results(s, start);
+  const mine = s.live ? new LiveResults(s, start) : sortOf(s) ? new SortedResults(s) : new Results(s, start);
   marking.value = marksOf(s, parsed).map((mark) => matcherOf(mark, mine));
   shown.value = mine;
   const text = parsed.warnings?.map(said).join("; ");
@@ -146,7 +152,7 @@ function open(s: Search, parsed: ParsedSearch, start: Start = {}): void {
   void mine.run().then((o) => {
     if (shown.value !== mine) return;
     sayOutcome(o);
-    if (o.kind === "done" && mine.lines.all.length === 0) explainNothing(mine, parsed);
+    if (o.kind === "done" && mine.lines.all.length === 0 && !mine.matches) explainNothing(mine, parsed);
   });
 }
 

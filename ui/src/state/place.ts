@@ -44,7 +44,7 @@ export function editStanding(seen: DocumentVersion): void {
 // Opens a form based on the search. An alert that is created from the Numbers tab monitors the charted statistic.
 export function beginFrom(kind: Kind, search: Search, shown?: Range): void {
   const { tab, stat, field, by } = shownView.value;
-  const calc = stat !== "count" && (field || !needsField(stat)) && functionOf(stat, field);
+  const calc = stat !== "count" && (field || !needsField(stat)) && functionOf(stat, shownView.value);
   const charted = kind === "alert" && tab === "numbers" && { by, ...(calc && { calc }) };
   const document = { question: questionOf(search), ...charted };
   openStanding({ at: "form", draft: { kind, name: nameFor(kind, search, document.calc), document, shown } });

@@ -1,11 +1,10 @@
-// Tracks which line is open, which line has the keyboard cursor, and which column the lines are sorted by.
+// Tracks which line is open and which line has the keyboard cursor.
 
 import { signal } from "@preact/signals";
 import { topicIs, fieldIs, type Condition } from "../search/condition.ts";
 import { emptySearch, type Search } from "../search/search.ts";
 import type { Line } from "./lines.ts";
 import { Results, type Side } from "./results.ts";
-import type { Sort } from "./sorting.ts";
 
 // Selects the sources from which a line's surrounding lines are loaded.
 export type Scope = "source" | "host" | "everything";
@@ -17,7 +16,6 @@ export class Reading {
   readonly opened = signal<Line | undefined>(undefined); // The line whose details are shown. It may be a surrounding line.
   readonly around = signal<ReadonlyMap<number, Around>>(new Map());
   readonly active = signal<number | undefined>(undefined);
-  readonly sort = signal<Sort | undefined>(undefined);
 
   // Finds a loaded line among the matches and their surrounding lines.
   find(key: number, matches: Results): Line | undefined {

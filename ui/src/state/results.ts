@@ -8,7 +8,7 @@ import { ask } from "../search/ask.ts";
 import { fixed, type Range } from "../search/range.ts";
 import type { Search } from "../search/search.ts";
 import { counted } from "../words/words.ts";
-import { Lines } from "./lines.ts";
+import { Lines, type Line } from "./lines.ts";
 import { sayBegun, sayCoverage, sayLate, sayOutcome, showNotice } from "./notices.ts";
 import { saySources } from "./sources.ts";
 
@@ -41,7 +41,7 @@ export class Results {
   readonly explained = signal<Record<string, unknown>>({}); // The latest `explain` of each tab and of the histogram.
   paused = false; // True if the user clicked Pause, in which case scrolling to the end does not resume following.
 
-  private readonly loads: Partial<Record<Side, AbortController>> = {};
+  protected readonly loads: Partial<Record<Side, AbortController>> = {};
   private frame = 0;
   private malformedLines = 0;
   private gaps: string[] | undefined; // The reasons why the loaded lines are incomplete, if they are.
@@ -67,6 +67,14 @@ export class Results {
 
   get search(): Search {
     return this.shown.value;
+  }
+  // Returns the loaded lines in the order of the result.
+  get listed(): readonly Line[] {
+    return this.lines.all;
+  }
+  // Returns the number of matching lines if the response reported it, as a sorted response does.
+  get matches(): number | undefined {
+    return undefined;
   }
   // Columns do not affect which lines match, so the loaded lines are kept.
   setColumns(columns: readonly string[]): void {

@@ -63,11 +63,19 @@ export const countBars: Counter<{ bars: Histogram; shadow: Counted<Shadow> }> = 
 };
 
 // Loads the most recent matching lines, newest first.
-export const newestLines: Counter<LogRecord[]> = async (s, range, stale) => {
+export const newestLines: Counter<LogRecord[]> = (s, range, stale) =>
+  loadLines(ask("query", s, { ...fixed(s, range), ...withLevel, order: "desc", limit: String(linesMax) }), stale);
+
+// Loads the first lines of a sorted search, or the newest lines of any other search.
+export const firstLines: Counter<LogRecord[]> = (s, range, stale) => {
+  if (!s.view.sort) return newestLines(s, range, stale);
+  return loadLines(ask("sorted", s, { ...fixed(s, range), ...withLevel, sort: s.view.sort, limit: String(linesMax) }), stale);
+};
+
+export async function loadLines(url: string, stale: AbortSignal): Promise<Counted<LogRecord[]>> {
   const value: LogRecord[] = [];
   let coverage: Coverage | undefined;
-  const url = ask("query", s, { ...fixed(s, range), ...withLevel, order: "desc", limit: String(linesMax) });
   const end = await readAnswer(url, stale, { ...collectInto(value), coverage: (c) => (coverage = c) });
   if (end.kind === "refused") return { state: "refused", why: { text: end.reason || `HTTP ${end.status}` } };
   return end.kind === "done" ? { state: "done", value, coverage } : { state: "broken" };
-};
+}

@@ -140,4 +140,8 @@ export const chartsZh: Record<string, string> = {
   "Use this address in Alloy, Promtail or another Loki client:": "Alloy、Promtail 等 Loki 客户端的地址：",
   "Senders need a token with write permission in OKLOG_TOKEN.": "发送方需要有写入权限的令牌（OKLOG_TOKEN）。",
   "Other machines cannot reach this address. Make the node listen on a network address, and open the web UI there.": "其他机器无法使用此地址。请让节点监听其他地址，并从该地址打开页面。",
+  "Apply": "应用",
+  "Enter a condition such as status>=500.": "请输入条件，例如 status>=500。",
+  "Lines sorted by {name}": "按 {name} 排序的日志",
+  "No matching line has the field {name}.": "匹配的日志都没有 {name} 字段。",
 };

@@ -47,11 +47,13 @@ export function growth(before: number, now: number): string {
 
 export const perSecond: Record<string, number> = { seconds: 1, ms: 1e3, us: 1e6, ns: 1e9 };
 
-// Formats the result of a calculation. `unit` is a time unit, "bytes", "rate" or empty. Plain numbers below one
-// million keep all of their integer digits.
+// Formats the result of a calculation. `unit` is a time unit, "bytes", "rate", "percent" or empty. Plain numbers
+// below one million keep all of their integer digits.
 export function measured(n: number, unit: string): string {
   if (n < 0) return `−${measured(-n, unit)}`;
   if (unit === "bytes") return bytes(n);
+  // A share just below 100% gets more digits, so that it is not rounded up to 100%.
+  if (unit === "percent") return `${n > 99.9 && n < 100 ? Math.min(99.999, Number(n.toFixed(3))) : measured(n, "")}%`;
   if (unit === "rate") return t("{n}/s", { n: measured(n, "") });
   if (!perSecond[unit]) return n >= 1e6 ? rounded(n) : n >= 100 ? number(Math.round(n)) : String(Number(n.toPrecision(3)));
   n /= perSecond[unit];

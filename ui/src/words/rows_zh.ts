@@ -15,9 +15,6 @@ export const rowsZh: Record<string, string> = {
   "Remove the column {name}": "移除 {name} 列",
   "Sort by {name}": "按 {name} 排序",
   "{lines} sorted by {name}.": "{lines}已按 {name} 排序。",
-  "Only the {n} loaded lines are sorted by {name}.": "仅已加载的 {n} 行按 {name} 排序。",
-  "Only the {n} loaded lines of {total} are sorted by {name}.": "共 {total} 行，仅已加载的 {n} 行按 {name} 排序。",
-  "Narrow the search to sort all its lines.": "如需对全部行排序，请缩小搜索范围。",
 
   // Selected text.
   "Selected text": "选中的文字",
@@ -40,4 +37,20 @@ export const rowsZh: Record<string, string> = {
   "{lines} with other values": "另有 {lines}为其他值",
   "These values come from the newest {n} lines. Open a field to count all lines.":
     "展开字段即可精确统计；在此之前，其值取自最新的 {n} 行。",
+  "Sort by time": "按时间排序",
+  "Sorting by {name} did not finish.": "按 {name} 排序未完成。",
+  "These are the first {n} of {lines} sorted by {name}.": "{lines}已按 {name} 排序，这里显示前 {n} 行。",
+  "1 line without this field was left out.": "已略去 1 行没有此字段的日志。",
+  "{n} lines without this field were left out.": "已略去 {n} 行没有此字段的日志。",
+  "1 line with another kind of value was left out.": "已略去 1 行值类型不同的日志。",
+  "{n} lines with another kind of value were left out.": "已略去 {n} 行值类型不同的日志。",
+  "Narrow the search to see the rest.": "如需查看其余日志，请缩小搜索范围。",
+  "Download up to {n} lines sorted by {name}": "下载按 {name} 排序的日志（最多 {n} 行）",
+  "This node runs an older version that does not support sorting by a field.": "此节点版本较旧，不支持按字段排序。",
+  "share": "占比",
+  "count if": "条件计数",
+  "Error rate": "错误率",
+  "Lines with {condition}": "满足 {condition} 的行数",
+  "Share of lines with {condition}": "满足 {condition} 的行占比",
+  "This node runs an older version that does not support working hours or a minimum number of lines.": "此节点版本较旧，不支持工作时段或最少行数。",
 };

@@ -288,6 +288,11 @@ export const refusalsZh: Record<string, string> = {
 // These translations are looked up by the English text. They cover sentences that come without a code, including the
 // wording of older nodes in the same cluster. The first match is used, so put the more specific pattern first.
 export const saidZh: Record<string, string> = {
+  "node {node} runs an older version that does not support {feature}. Upgrade all nodes first": "节点 {node} 版本较旧，不支持{feature}。请先升级所有节点",
+  "shares, -min-lines or working hours in alerts": "告警中的占比、最少行数或工作时段",
+  "{share}% ({n} of {all})": "{share}%（{all} 行中的 {n} 行）",
+  "sorting by a field": "按字段排序",
+  "conditions in calculations": "计算中的条件",
   "the drop rule {name} has been dropping lines since {from}: {flags}": "丢弃规则 {name} 自 {from} 起生效：{flags}",
   "the drop rule {name} has taken lines since {from}: {flags}": "丢弃规则 {name} 自 {from} 起生效：{flags}",
   "the drop rule {name} dropped lines from {from} to {to}: {flags}":

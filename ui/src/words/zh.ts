@@ -338,7 +338,6 @@ export const zh: Record<string, string> = {
   "distinct values": "去重计数",
   "Lines per second": "每秒行数",
   "{n}/s": "{n}/秒",
-  "Find the highest in all lines": "在全部日志中找最大的",
   "Chart this field over time": "查看此字段随时间的变化",
   "No line has a number in {field}.": "没有日志的 {field} 是数值。",
   "Dashboards": "仪表盘",

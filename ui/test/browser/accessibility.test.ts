@@ -118,7 +118,7 @@ tour("a search and an opened line", () => `${node.page}?typed=SeatMap+level%3Der
   await t.click("Surrounding lines");
   await t.see("surrounding lines", ".near ~ .near .one", ".lines");
   await t.at(".headings :nth-last-child(2) .sort").click();
-  await t.at(".sorted").waitFor();
+  await t.at(".sorted ~ #list .thrown").waitFor();
   await t.at(".thrown").evaluate((e) => getSelection()!.selectAllChildren(e));
   await t.see("sorted lines", "#selection", ".lines");
   await t.at("#head .menu:not(:has(a)) summary").click();

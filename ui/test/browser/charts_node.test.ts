@@ -63,7 +63,7 @@ test("charts: the lines with the longest durations are listed, even after a relo
   const w = await open("q=&tab=numbers&stat=max&field=duration_ms&by=path");
   await w.text(".numbers tbody tr", /^\/a6 s.*\D6,000\D+$/);
   await button(w, "List the slowest").click();
-  await w.text(".sorted", /^\d+ lines sorted by duration_ms\.$/);
+  await w.text(".sorted span", /^These are the first 150 of 12,000 lines sorted by duration_ms\. 3 lines without this field were left out\.$/);
   await w.page.reload();
   await w.text(".sorted", /sorted by/);
   await w.text("#list", /11999.*11998.*11997/);
@@ -71,9 +71,67 @@ test("charts: the lines with the longest durations are listed, even after a relo
   await w.page.goto(`${node.page}?q=&column=wait`);
   await w.text("#list", /30ms/);
   await w.page.getByTitle("Sort by wait").click();
-  await button(w, "Find the highest in all lines").click();
-  await w.text(".sorted", /^3 lines sorted by wait\.$/);
-  await w.text("#list", /33ms.*32ms.*31ms/);
+  await w.text("#list", /33ms.*32ms.*31ms.*30ms/);
+  for (const lines of ["1,000", "3,000", "10,000"]) {
+    await button(w, "Load more").click();
+    await w.text(".sorted", new RegExp(`first ${lines} of 12,000 lines`));
+  }
+  await w.text(".sorted", /Narrow the search to see the rest\.Sort by time$/);
+  await w.screenshot("sorted-node");
+  await w.page.getByText("Download ▾").click();
+  const csv = await fetch(new URL((await w.page.locator('a[download$="csv"]').getAttribute("href"))!, node.page));
+  assert.match(await csv.text(), /^time,topic,host,wait,line\s+.*,33ms,.*\s+.*,32ms,/);
+  await w.close();
+});
+
+test("charts: the slowest lines can be compared with the others, even when most durations are equal", { skip }, async () => {
+  for (const [field, condition] of [["duration_ms", "duration_ms>11949"], ["wait", "wait>30ms"]]) {
+    const w = await open(`q=&tab=numbers&field=${field}`);
+    await button(w, "What sets them apart?").click();
+    await w.page.waitForURL(/tab=differences/);
+    assert.equal(new URL(w.page.url()).searchParams.get("where"), condition);
+    await w.close();
+  }
+});
+
+test("charts: a share can be charted, pinned, and watched by an alert that keeps its working hours when edited", { skip }, async () => {
+  const w = await open("q=duration_ms&tab=numbers");
+  await button(w, "Error rate").click();
+  await w.text(".numbers tbody", /^all lines0%012,000$/);
+  await w.page.locator("#condition").fill("duration_ms>=9000");
+  await button(w, "Apply").click();
+  await w.text(".numbers tbody", /^all lines25%3,00012,000$/);
+  await w.screenshot("share-node");
+  await button(w, "Alert me").click();
+  await w.page.locator("#standing-lines").fill("5%");
+  await w.page.getByLabel("Minimum lines").fill("20000");
+  await w.text(".preview", /would not have fired/);
+  await w.page.getByLabel("Minimum lines").fill("20");
+  await w.text(".preview", /would have fired once/);
+  const day = new Date(now + 3 * 86_400_000).toLocaleDateString("en-US", { weekday: "short" });
+  await w.page.getByLabel("Working hours").fill(`${day} 08:00-20:00`);
+  await button(w, "Save").click();
+  await w.text(".standing", /working hours begin at \S+ 08:00/);
+  await button(w, "Edit").click();
+  await w.page.locator("#standing-lines").fill("50");
+  await button(w, "Save").click();
+  await w.text(".standing", /above 50% over 5 min · with at least 20 lines · during \w+ 08:00-20:00 \(Europe\/Berlin\)/);
+  await w.screenshot("hours-node");
+  await button(w, "Edit").click();
+  await w.text(".preview", /would not have fired/);
+  await w.page.getByLabel("Working hours").fill("");
+  await w.page.locator("#standing-lines").fill("5%");
+  await button(w, "Save").click();
+  await w.text("#firing", /25% \(3,?000 of 12,?000\)/);
+  await button(w, "Edit").click();
+  await w.page.getByLabel("Measure").fill("");
+  await w.page.locator("#standing-lines").fill("90000");
+  await button(w, "Save").click();
+  await w.text(".standing .asked ~ small", /^more than 90,000 lines in 5 min$/);
+  await w.page.keyboard.press("Escape");
+  await button(w, "Pin").click();
+  await button(w, "Pin and open the dashboard").click();
+  await w.text(".tile:last-child", /^Share of lines with duration_ms>=9000.*25%/);
   await w.close();
 });
 

@@ -120,17 +120,58 @@ test("columns: a field can be added as a column without collapsing the line, and
   assert.equal((await w.lines()).at(-1), "job 399", "columns are not repeated");
 
   await w.page.getByTitle("Sort by took").click();
-  await w.text(".sorted", /^Only the 150 loaded lines of 400 are sorted by took\./);
+  await w.text(".sorted", /^These are the first 150 of 400 lines sorted by took\./);
+  await w.text('[aria-rowindex="2"] .field', /^399ms$/);
+  await w.text(":focus", /^took ↓$/);
   await button(w, "Load more").click();
-  await w.text(".sorted", /^400 lines sorted by took\.$/);
+  await w.text(".sorted", /^400 lines sorted by took\.Sort by time$/);
   await w.text('[aria-rowindex="2"] .field', /^399ms$/);
   await w.page.getByTitle("Sort by took").click();
   await w.text('[aria-rowindex="2"] .field', /^0ms$/);
   assert.equal(await w.page.getByRole("columnheader", { name: "took" }).getAttribute("aria-sort"), "ascending");
   await button(w, "Remove the column took").click();
-  await w.text('[aria-rowindex="401"] .line', /^job 399 took=393ms$/);
+  await w.text('[aria-rowindex="151"] .line', /^job 399 took=393ms$/);
   assert.equal(await w.page.locator(".sorted").count(), 0);
   await w.close();
+});
+
+test("sorting: a link keeps the order, omitted lines are counted, downloads are sorted, and Live ends the sorting", async () => {
+  mock.holds(...["took=5", "took=1", "took=never", "idle", "idle"].map((line) => ({ line })));
+  const w = await Watched.open(browser, `${home}?q=&column=took&sort=took:asc`);
+  await w.text(".sorted span", /^2 lines sorted by took\. 2 lines without this field were left out\. 1 line with another kind/);
+  await w.text("#count", /^5 lines$/);
+  assert.deepEqual(await texts(w, ".row .field"), ["1", "5"]);
+  await w.page.getByText("Download ▾").click();
+  assert.match((await w.page.locator("a[download]").first().getAttribute("href"))!, /store\/sorted\?.*sort=took%3Aasc&limit=10000/);
+  await w.screenshot("sorted");
+  await button(w, "Live").click();
+  await w.text("#state", /^live$/);
+  assert.doesNotMatch(w.page.url(), /sort=/);
+  await w.page.getByTitle("Sort by took").click();
+  await w.text('[aria-rowindex="2"] .field', /^5$/);
+  assert.doesNotMatch(w.page.url(), /live=/);
+  await w.page.goto(`${home}?q=&sort=absent`);
+  await w.text(".sorted span", /^0 lines sorted by absent\. 5 lines without/);
+  assert.equal(await w.page.locator(".empty").count(), 0);
+  await w.close();
+});
+
+test("sorting: a partial result and a refusal because of an older node are reported, and unsorted lines are not shown", async () => {
+  mock.holds({ line: "took=5" });
+  const summary = { coverage: "partial", missing: ["n3 is down"], sorted: { matches: 1, lines: 1 } };
+  mock.sorted = (_p, res) => void ok(res).end(ndjson({ line: "took=5" }) + JSON.stringify(summary) + "\n");
+  const w = await Watched.open(browser, `${home}?q=&sort=took`);
+  await w.text("#notices", /Partial result.*n3 is down/);
+  await w.text("#list", /took=5/);
+  for (const [status, reason] of [[404, /older version that does not support sorting/], [409, /node n2 runs an older version/]] as const) {
+    mock.sorted = (_p, res) => void res.writeHead(status).end(status === 409 ? "node n2 runs an older version" : "");
+    await w.page.reload();
+    await w.text("#notices", reason);
+    assert.deepEqual(await w.lines(), []);
+  }
+  await button(w, "Sort by time").click();
+  await w.text("#list", /took=5/);
+  await w.close(/404|409/);
 });
 
 test("context: on a phone, the lines before and after a match are visible and can be limited to the same host", async () => {

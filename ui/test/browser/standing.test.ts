@@ -174,3 +174,37 @@ test("standing: a delayed response does not overwrite the data from a newer resp
   assert.match(await w.text("dialog small", /^more than/), /^more than 9 lines/);
   await w.close();
 });
+
+test("standing: an error rate alert has working hours in the browser's zone, and a refusal is shown with its reason", async () => {
+  answerLines();
+  mock.calc = (_p, res) => void res.writeHead(409).end("node n2 runs an older version");
+  const w = await Watched.open(browser, home + "?q=&tab=numbers");
+  await w.page.getByRole("button", { name: "Error rate" }).click();
+  await w.text(".shortcoming", /n2 runs an older version/);
+  assert.equal(mock.last("calc").get("calc"), "percent(level>=error),count(level>=error)");
+  await w.page.getByRole("button", { name: "Alert me" }).click();
+  await w.page.locator("#standing-name").fill("errors");
+  await w.page.locator("#standing-lines").fill("5");
+  await w.page.getByLabel("Minimum lines").fill("20");
+  await w.page.getByLabel("Working hours").fill("Mon-Fri 08:00-20:00");
+  await w.text(".preview", /n2 runs an older version/);
+  await w.screenshot("rate-form");
+  mock.documents.running = [{ kind: "alert", name: "errors", state: "running", hours_begin: "2020-01-06T07:00:00Z" }];
+  await w.page.getByRole("button", { name: "Save" }).click();
+  await w.text("dialog", /percent\(level>=error\) above 5% over 5 min · with at least 20 lines · during Mon-Fri 08:00-20:00 \(Europe\/Berlin\)/);
+  await w.page.locator("dialog .back").click();
+  await w.text("dialog table", /working hours begin at 2020-01-06 08:00/);
+  await w.close(/409/);
+});
+
+test("standing: working hours are not sent to an older node", async () => {
+  answerLines();
+  mock.documents.supportsHours = false;
+  const w = await Watched.open(browser, home + "?q=tea");
+  await w.page.getByRole("button", { name: "Alert me" }).click();
+  await w.page.getByLabel("Working hours").fill("08:00-20:00");
+  await w.page.getByRole("button", { name: "Save" }).click();
+  await w.text(".refusal", /older version that does not support working hours/);
+  assert.equal(mock.documents.all.size, 0);
+  await w.close();
+});

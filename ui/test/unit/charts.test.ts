@@ -22,7 +22,7 @@ const hour = 3_600_000;
 afterEach(() => (zone.value = ""));
 
 test("view: the view settings are saved in a link unless they are the defaults, and are never sent to the node", () => {
-  const view: View = { tab: "numbers", against: "time", compare: "7d", sort: "ms", rank: "growth", since: "version=1.2", stat: "sum", field: "a&b", by: "path" };
+  const view: View = { tab: "numbers", against: "time", compare: "7d", sort: "ms", rank: "growth", since: "version=1.2", stat: "sum", field: "a&b", condition: "a>1", by: "path" };
   const search = { ...emptySearch, view };
   assert.deepEqual(fromAddress(toAddress(search)).search.view, view);
   assert.equal(toAddress(emptySearch), "?q=&window=1h");
@@ -111,4 +111,11 @@ test("saved: the title of every saved search maps to a valid, unique and stable 
   assert.equal(new Set(names).size, names.length);
   assert.match(nameFor("Bank errors"), /^bank-errors-\w{6}$/);
   assert.equal(nameFor("支付失败"), names[4]);
+});
+
+test("numbers: a share has a gap where there are no lines, and is never rounded to 0% or 100%", () => {
+  const rows = [{ from_ms: 0, lines: 4, results: [0] }, { from_ms: 1, lines: 0, results: [null] }];
+  const shares = readCalculation({ functions: [{ unit: "percent" }], from_ms: 0, width_ms: 1, rows })!;
+  assert.deepEqual(withCurves(tableOf(shares, ["percent"]), shares, { from: 0, to: 2 }).groups[0]!.points, [0, null, null]);
+  assert.deepEqual([0.001, 33.333, 99.97, 99.99999, 100].map((n) => measured(n, "percent")), ["0.001%", "33.3%", "99.97%", "99.999%", "100%"]);
 });

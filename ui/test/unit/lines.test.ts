@@ -56,3 +56,11 @@ test("lines: a list that exceeds its limit drops lines from the requested end, b
   l.trim("oldest", { rows: 100, chars: 1000 });
   assert.deepEqual([l.all.length, l.isOver({ rows: 100, chars: 6000 })], [1, false]);
 });
+
+test("lines: a longer sorted result keeps its order, and the keys of the lines that were already loaded", () => {
+  const batch = (ulids: string) => [...ulids].map((ulid) => ({ ulid, time: 0, topic: "web", line: "", continuation: false }));
+  const lines = new Lines();
+  const first = lines.replace(batch("CA"));
+  assert.deepEqual(lines.replace(batch("CAB")).slice(0, 2), first);
+  assert.deepEqual(lines.all.map((l) => l.ulid), ["A", "B", "C"]);
+});

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isSameTime } from "../../src/search/same_time.ts";
 import { conditionFor } from "../../src/state/selected_text.ts";
-import { sorted } from "../../src/state/sorting.ts";
 import { fieldsOf } from "../../src/text/fields.ts";
 import { rangesOf } from "../../src/text/ranges.ts";
 import { readable, type Beside } from "../../src/text/readable.ts";
@@ -89,15 +88,6 @@ test("readable: a timestamp in a line is recognised as equal to the row's time e
   const same = ["2026-12-20 15:30:01", "2026-12-20T09:59:55Z", "Dec 20 02:00:00", "11:00:00.250", "1797760800250"];
   const other = ["2026-12-20T11:00:00Z", "2026-12-20 10:01:00", "2025-12-20 10:00:00", "Dec 21 10:00:00", "1797760900", "5ms", ""];
   assert.deepEqual([...same, ...other].filter((date) => isSameTime(date, rowTime)), same);
-});
-
-test("sorting: quantities are sorted by magnitude, followed by text values and then lines without a value", () => {
-  const lines = ["t=1m2s", "none", "t=web10", "t=900ms", "t=web9", "t=2s"].map(lineOf);
-  const order = (descending: boolean) => sorted(lines, { name: "t", descending }).map((l) => l.line).join(" ");
-  assert.equal(order(false), "t=900ms t=2s t=1m2s t=web9 t=web10 none");
-  assert.equal(order(true), "t=1m2s t=2s t=900ms t=web10 t=web9 none");
-  const levels = ["warn", "fatal", "info", "error"].map((level) => ({ ...lineOf(""), level }));
-  assert.equal(sorted(levels, { name: "level", descending: true }).map((l) => l.level).join(), "fatal,error,warn,info");
 });
 
 test("selected text: a filter created from selected text matches the original line, even if the line was reformatted for display", () => {

@@ -4,7 +4,7 @@ import { removeDocument, writeDocument } from "../../src/node/documents.ts";
 import { readStanding, unresolved } from "../../src/node/standing.ts";
 import { questionOf, searchOf } from "../../src/search/question.ts";
 import { emptySearch } from "../../src/search/search.ts";
-import { durationMs, judge, ruleOf, spansFor, type Rule } from "../../src/standing/rule.ts";
+import { durationMs, judge, judgeCalculated, ruleOf, spansFor, type Rule } from "../../src/standing/rule.ts";
 import { documentOf, typedOf } from "../../src/standing/typed.ts";
 import { differingKeys } from "../../src/view/agents/differences.tsx";
 
@@ -115,4 +115,25 @@ test("if a team's alert is rejected, the UI shows the error instead of asking fo
     url.endsWith("login") ? new Response('{"needs_token":true}') : new Response("{}", { status: 403, headers });
   t.mock.method(globalThis, "fetch", (url: string) => Promise.resolve(answer(url)));
   assert.equal((await writeDocument({ kind: "alert", name: "a", document: {} }, "", "")).kind, "refused");
+});
+
+test("standing: editing a rule keeps its share, minimum and working hours, unless the user clears them", () => {
+  const during = ["Mon-Fri 08:00-20:00", "Sat,Sun 10:00-12:00"];
+  const before = { calc: "percent(status>=500)", above: "5%", min_lines: 20, during, zone: "Asia/Tokyo" };
+  const typed = typedOf("errors", before);
+  const saved = documentOf("alert", { ...typed, over: "1h" }, before, "");
+  assert.deepEqual(saved, { ...saved, ...before });
+  const emptied = documentOf("alert", { ...typed, during: " ", minLines: "" }, before, "");
+  assert.deepEqual([emptied.during, emptied.zone, emptied.min_lines], [undefined, undefined, undefined]);
+  assert.deepEqual(documentOf("alert", typedOf("odd", { new: "7d", during }), {}, "").during, during);
+  assert.equal(typedOf("errors", { during }).zone, "UTC");
+});
+
+test("standing: in the preview, a window with too few lines neither fires nor resolves an alert", () => {
+  const share = ruleOf({ calc: "percent(status>=500)", above: "5%", min_lines: 20, over: "1m" });
+  const times = (...windows: [lines: number, percent: number][]) => {
+    const rows = windows.map(([lines, percent], i) => ({ group: "all" as const, value: "", values: [], from: i * minute, lines, results: [percent] }));
+    return judgeCalculated({ unit: "percent", estimated: [], skipped: 0, from: 0, width: minute, rows }, share, all(rows.length)).times;
+  };
+  assert.deepEqual([times([19, 50]), times([20, 50], [1, 0], [20, 50]), times([20, 50], [20, 0], [20, 50])], [0, 1, 2]);
 });

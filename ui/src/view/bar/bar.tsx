@@ -4,6 +4,7 @@
 import { signal } from "@preact/signals";
 import type { JSX } from "preact";
 import { emptySearch } from "../../search/search.ts";
+import { withSort } from "../../search/sort.ts";
 import { draft, go, results } from "../../state/page.ts";
 import { showNotice } from "../../state/notices.ts";
 import { t, text } from "../../words/words.ts";
@@ -18,7 +19,7 @@ import "./bar.css";
 const unfolded = signal(false); // On a phone, true if the time range and its buttons are expanded.
 
 function submit(live: boolean): void {
-  const s = { ...draft.value, live, line: "", ...(live && { to: "" }) }; // A live view always reaches the present.
+  const s = { ...(live ? withSort(draft.value, "") : draft.value), live, line: "", ...(live && { to: "" }) }; // A live view always reaches the present.
   if (!live && s.window === "absolute" && s.from.trim() === "") {
     showNotice({ about: "form", level: "error", text: t("Enter a start time in “From”.") });
     unfolded.value = true;

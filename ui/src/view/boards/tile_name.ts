@@ -6,5 +6,6 @@ import { numbersTitle } from "../numbers/statistics.ts";
 export function tileName(kind: string, view: View): string {
   if (kind === "numbers") return numbersTitle(view);
   if (kind === "patterns") return view.since ? t("New patterns") : t("Patterns");
+  if (kind === "list" && view.sort) return t("Lines sorted by {name}", { name: view.sort });
   return kind === "bars" ? t("Lines over time") : kind === "list" ? t("Newest lines") : kind;
 }

@@ -5,10 +5,11 @@ import type { Tile } from "../../node/saved.ts";
 import { said } from "../../node/said.ts";
 import { moment } from "../../search/clock.ts";
 import { fromAddress, type Search } from "../../search/search.ts";
+import { sortOf } from "../../search/sort.ts";
 import type { Counter } from "../../state/counted.ts";
 import { countNumbers, curvesMax } from "../../state/numbers.ts";
 import { countPatterns } from "../../state/patterns.ts";
-import { countBars, newestLines, useRefreshed } from "../../state/tiles.ts";
+import { countBars, firstLines, useRefreshed } from "../../state/tiles.ts";
 import { lineCount, number, t } from "../../words/words.ts";
 import { Earlier } from "../bars/compare.tsx";
 import { levelColour, levelName } from "../bars/levels.ts";
@@ -70,7 +71,9 @@ const NumbersTile = refreshing(countNumbers, (numbers, { view }) => {
   );
 });
 
-const ListTile = refreshing(newestLines, (lines) => {
+const ListTile = refreshing(firstLines, (lines, search) => {
+  const sort = sortOf(search);
+  if (lines.length === 0 && sort) return <p>{t("No matching line has the field {name}.", { name: sort.name })}</p>;
   if (lines.length === 0) return <p>{t("No lines match in this time range.")}</p>;
   return <FewLines lines={lines} />;
 });

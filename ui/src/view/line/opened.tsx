@@ -5,6 +5,7 @@ import { useEffect, useMemo, useState } from "preact/hooks";
 import { localTime } from "../../search/clock.ts";
 import { withFixedTimes } from "../../search/range.ts";
 import { toAddress } from "../../search/search.ts";
+import { withSort } from "../../search/sort.ts";
 import type { Line } from "../../state/lines.ts";
 import { results } from "../../state/page.ts";
 import { searchAround } from "../../state/reading.ts";
@@ -55,7 +56,7 @@ export function Opened({ line }: { line: Line }): JSX.Element {
 function linkTo(line: Line): string {
   const shown = results.value;
   const here = shown.lines.all.includes(line) ? withFixedTimes(shown.search, shown.covered()) : searchAround(line, "source");
-  return new URL(toAddress({ ...here, line: line.ulid }), location.href).href;
+  return new URL(toAddress({ ...withSort(here, ""), line: line.ulid }), location.href).href;
 }
 
 // Keyboard users can scroll only a box that can receive the focus.

@@ -41,7 +41,7 @@ export function Edge({ side, at, results }: EdgeProps): JSX.Element {
 
 export function Empty({ results }: { results: Results }): JSX.Element | null {
   void results.version.value;
-  if (results.phase.value !== "done" || results.lines.all.length > 0) return null;
+  if (results.phase.value !== "done" || results.lines.all.length > 0 || results.matches) return null;
   return (
     <div class="empty">
       <p>{t("No lines match in this time range.")}</p>

@@ -65,6 +65,7 @@ export function ListHead({ results }: { results: Results }): JSX.Element {
 
 function count(results: Results): string {
   void results.version.value;
+  if (results.matches !== undefined) return results.matches === 0 ? t("no matches") : lineCount(results.matches);
   const here = results.lines.all.length;
   const { older, newer } = results.ends;
   const phase = results.phase.value;

@@ -1,52 +1,24 @@
 // Renders the column headings, which sort the lines when clicked, and a note about which lines were sorted.
 
 import type { JSX } from "preact";
-import { useLayoutEffect } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { serviceField } from "../../node/record.ts";
-import { fieldTest } from "../../search/statistic.ts";
+import { nextSort, sortedLinesMax, sortOf, type Sort } from "../../search/sort.ts";
 import { toggleColumn } from "../../state/columns.ts";
-import { histogram } from "../../state/histogram.ts";
-import { change } from "../../state/page.ts";
-import type { Reading } from "../../state/reading.ts";
+import { change, changeSort } from "../../state/page.ts";
 import type { Results } from "../../state/results.ts";
-import { nextSort, type Sort } from "../../state/sorting.ts";
+import type { SortedResults } from "../../state/sorted_results.ts";
 import { LineText } from "../../text/line_view.tsx";
-import { lineCount, number, t } from "../../words/words.ts";
+import { counted, lineCount, number, t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
-import { Highest } from "../numbers/highest.tsx";
 import type { Look } from "./look.ts";
-import { leading } from "./widths.ts";
 
-const moreRows = 5000; // The number of lines that each click on "Load more" loads.
-const sortedMax = 50_000;
+let clickedHeading = ""; // Sorting replaces the list, so this heading must get the focus back.
 
-// Sorting ends when the sort column is removed or the user resumes following new lines.
-export function useSort(results: Results, reading: Reading): Sort | undefined {
-  const { search, following } = results;
-  const name = search.view.sort;
-  const beginsSorted = results.phase.value === "done" && search.conditions.some((c) => !c.off && c.text.startsWith(fieldTest(name, ">").text));
-  useLayoutEffect(() => {
-    if (!beginsSorted) return;
-    results.follow(false);
-    reading.sort.value = nextSort(undefined, name);
-  }, [beginsSorted]);
-  const sort = reading.sort.value;
-  const hasHeading = search.columns.length > 0 && [...leading, ...search.columns].includes(sort?.name ?? "");
-  const holds = hasHeading && !following.value;
-  useLayoutEffect(() => {
-    if (!holds) reading.sort.value = undefined;
-  }, [holds]);
-  return holds ? sort : undefined;
-}
-
-export function Headings({ look, results, reading }: { look: Look; results: Results; reading: Reading }): JSX.Element {
+export function Headings({ look, results }: { look: Look; results: Results }): JSX.Element {
   const { newest, columns: chosen } = results.search;
-  const sort = reading.sort.value;
-  const byTime = () => (sort ? (reading.sort.value = undefined) : change({ newest: !newest }));
-  const by = (name: string) => {
-    results.follow(false);
-    reading.sort.value = nextSort(sort, name);
-  };
+  const sort = sortOf(results.search);
+  const byTime = () => (sort ? changeSort("") : change({ newest: !newest }));
   return (
     <div class="headings" role="row" aria-rowindex={1}>
       <Heading text={t("Time")} descending={sort ? undefined : newest} sort={byTime} />
@@ -55,7 +27,7 @@ export function Headings({ look, results, reading }: { look: Look; results: Resu
           key={name}
           text={name === serviceField ? t("service") : name}
           descending={sort?.name === name ? sort.descending : undefined}
-          sort={() => by(name)}
+          sort={() => changeSort(nextSort(sort, name))}
           remove={chosen.includes(name) ? () => toggleColumn(name) : undefined}
         />
       ))}
@@ -73,9 +45,19 @@ interface HeadingProps {
 
 function Heading({ text, descending, sort, remove }: HeadingProps): JSX.Element {
   const order = descending === undefined ? undefined : descending ? "descending" : "ascending";
+  const cell = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    if (clickedHeading !== text) return;
+    clickedHeading = "";
+    if (document.activeElement === document.body) cell.current!.querySelector("button")!.focus({ preventScroll: true });
+  }, []);
+  const clicked = () => {
+    clickedHeading = text;
+    sort();
+  };
   return (
-    <div role="columnheader" aria-sort={order} aria-label={text}>
-      <Button class="sort" title={t("Sort by {name}", { name: text })} onClick={sort}>
+    <div role="columnheader" aria-sort={order} aria-label={text} ref={cell}>
+      <Button class="sort" title={t("Sort by {name}", { name: text })} onClick={clicked}>
         <LineText text={text} />
         {order && <span aria-hidden="true">{descending ? " ↓" : " ↑"}</span>}
       </Button>
@@ -84,24 +66,31 @@ function Heading({ text, descending, sort, remove }: HeadingProps): JSX.Element 
   );
 }
 
-export function SortNote({ sort, lines, results }: { sort: Sort; lines: number; results: Results }): JSX.Element {
-  const open = (["older", "newer"] as const).filter((side) => results.ends[side].value !== "end");
-  const loading = open.some((side) => results.ends[side].value === "loading");
-  const total = histogram.value?.total ?? 0;
-  const values = { name: sort.name, lines: lineCount(lines), n: number(lines), total: number(total) };
-  const some =
-    total > lines
-      ? t("Only the {n} loaded lines of {total} are sorted by {name}.", values)
-      : t("Only the {n} loaded lines are sorted by {name}.", values);
-  const more = () => open.forEach((side) => results.more(side, moreRows));
+export function SortNote({ sort, results }: { sort: Sort; results: SortedResults }): JSX.Element {
+  void results.version.value;
+  const end = results.ends.newer.value;
+  const loaded = results.listed.length;
   return (
     <div class="sorted">
-      <span role="status">{open.length === 0 ? t("{lines} sorted by {name}.", values) : some}</span>
-      {open.length > 0 && sort.descending && !leading.includes(sort.name) && (
-        <Highest field={sort.name} tab="lines">{t("Find the highest in all lines")}</Highest>
+      <span role="status">{sortText(sort, results)}</span>
+      {end !== "end" && loaded > 0 && loaded < sortedLinesMax && (
+        <Button onClick={() => results.more("newer")}>{end === "loading" ? t("loading …") : t("Load more")}</Button>
       )}
-      {open.length > 0 && lines < sortedMax && <Button onClick={more}>{loading ? t("loading …") : t("Load more")}</Button>}
-      {open.length > 0 && lines >= sortedMax && <span>{t("Narrow the search to sort all its lines.")}</span>}
+      <Button onClick={() => changeSort("")}>{t("Sort by time")}</Button>
     </div>
   );
+}
+
+function sortText({ name }: Sort, { summary, listed, phase }: SortedResults): string {
+  if (phase.value === "searching") return t("searching …");
+  if (!summary.value) return t("Sorting by {name} did not finish.", { name });
+  const { lines, withoutField, otherKinds } = summary.value;
+  const values = { name, lines: lineCount(lines), n: number(listed.length) };
+  const sentences = [
+    lines > listed.length ? t("These are the first {n} of {lines} sorted by {name}.", values) : t("{lines} sorted by {name}.", values),
+    withoutField && counted(withoutField, "1 line without this field was left out.", "{n} lines without this field were left out."),
+    otherKinds && counted(otherKinds, "1 line with another kind of value was left out.", "{n} lines with another kind of value were left out."),
+    lines > listed.length && listed.length >= sortedLinesMax && t("Narrow the search to see the rest."),
+  ];
+  return sentences.filter(Boolean).join(" ");
 }

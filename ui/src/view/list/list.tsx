@@ -5,11 +5,12 @@ import { useState } from "preact/hooks";
 import { Reading } from "../../state/reading.ts";
 import type { Results } from "../../state/results.ts";
 import { settings } from "../../state/settings.ts";
+import { SortedResults } from "../../state/sorted_results.ts";
 import { number, t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
 import { later } from "../dialogs/later.tsx";
 import { Edge, Empty } from "./edge.tsx";
-import { Headings, SortNote, useSort } from "./headings.tsx";
+import { Headings, SortNote } from "./headings.tsx";
 import { cancelOpening, clicked, pressed } from "./input.ts";
 import { tracksOf, useLook } from "./look.ts";
 import { Row } from "./row.tsx";
@@ -25,9 +26,8 @@ const LinePanel = later(async () => (await import("./panel.tsx")).LinePanel);
 export function List({ results }: { results: Results }): JSX.Element {
   const [reading] = useState(() => new Reading());
   const headed = results.search.columns.length > 0;
-  const sort = useSort(results, reading);
-  const rows = useRows(results, sort);
-  const { box, lines, newest, virtual } = rows;
+  const rows = useRows(results);
+  const { box, lines, newest, sort, virtual } = rows;
   const look = useLook(results, reading, rows.size.columns);
   const updateFollowing = useFollowing(rows, reading);
   const spare = useSpareHeight(rows);
@@ -49,7 +49,7 @@ export function List({ results }: { results: Results }): JSX.Element {
   const active = items.find(({ key }) => key === reading.active.value)?.key; // ARIA may only refer to a rendered row.
   return (
     <div class="lines" onKeyDown={(e) => pressed(e, rows, reading, jump)}>
-      {sort && <SortNote sort={sort} lines={lines.length} results={results} />}
+      {sort && results instanceof SortedResults && <SortNote sort={sort} results={results} />}
       <div
         id="list"
         ref={box}
@@ -65,7 +65,7 @@ export function List({ results }: { results: Results }): JSX.Element {
         onClick={(e) => clicked(e, rows, reading)}
         onCopy={(e) => copyInstead(e, original())}
       >
-        {headed && <Headings look={look} results={results} reading={reading} />}
+        {headed && <Headings look={look} results={results} />}
         <div class="all" role="presentation" style={{ height: `${virtual.getTotalSize()}px`, marginBottom: `${spare}px` }}>
           {items.map(({ index, start }) => (
             <Row key={rows.at(index).key} line={rows.at(index)} index={index} top={start} {...shared} />

@@ -1,10 +1,10 @@
 // Maps the lines of a search to rows on the screen. Only the visible rows are rendered.
 
 import { defaultRangeExtractor } from "@tanstack/virtual-core";
-import { useCallback, useMemo, useRef } from "preact/hooks";
+import { useCallback, useRef } from "preact/hooks";
+import { sortOf } from "../../search/sort.ts";
 import type { Line } from "../../state/lines.ts";
 import type { Results, Side } from "../../state/results.ts";
-import { sorted, type Sort } from "../../state/sorting.ts";
 import { useVirtual } from "../virtual.ts";
 import { useTextSize } from "./look.ts";
 import { useSelection } from "./selection.ts";
@@ -15,16 +15,12 @@ const headingsPx = 26; // This must match list.css.
 
 export type Rows = ReturnType<typeof useRows>;
 
-// Lines that arrive in a live view are not added to a sorted list, because they would shift the rows being read.
-function useOrder({ lines, search }: Results, sort: Sort | undefined): readonly Line[] {
-  return useMemo(() => sort && sorted(lines.all, sort), [sort, search.live ? lines.first : lines.all]) ?? lines.all;
-}
-
-export function useRows(results: Results, sort?: Sort) {
+export function useRows(results: Results) {
+  const sort = sortOf(results.search);
   const box = useRef<HTMLDivElement>(null);
   const version = results.version.value;
   const newest = results.search.newest && !sort;
-  const lines = useOrder(results, sort);
+  const lines = results.listed;
   const above = results.search.columns.length > 0 ? headingsPx : 0;
   const size = useTextSize(box);
   const flip = (n: number) => (newest ? lines.length - 1 - n : n); // Converts between line and row indexes.

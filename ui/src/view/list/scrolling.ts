@@ -125,8 +125,7 @@ export function useJump({ results, version, lines, sort, top, virtual }: Rows): 
     goal.current = side;
     void results.jump(side);
   };
-  // Sorted lines start at the top. When sorting ends, or the user resumes following, the newest lines are shown.
-  useChange(() => jump(sort ? top : "newer"), [sort, results.resumed.value]);
+  useChange(() => jump("newer"), [results.resumed.value]);
   return jump;
 }
 

@@ -1,6 +1,7 @@
 // The View menu controls which parts of the UI are shown and how lines are formatted.
 
 import type { JSX } from "preact";
+import { sortOf } from "../../search/sort.ts";
 import { examined, showChanges } from "../../state/examined.ts";
 import { countOverTime } from "../../state/histogram.ts";
 import { change, results } from "../../state/page.ts";
@@ -32,7 +33,7 @@ export function ViewMenu(): JSX.Element {
         {toggle(t("Chart"), settings.value.bars, showBars, t("Histogram"))}
         {toggle(t("What changed?"), examined.value !== undefined, showChanges)}
         {search.view.tab === "lines" && [
-          toggle(t("Newest first"), search.newest, (newest) => change({ newest })),
+          toggle(t("Newest first"), search.newest && !sortOf(search), (newest) => change({ newest, view: { ...search.view, sort: "" } })),
           toggle(t("Wrap"), settings.value.wrap, (wrap) => choose({ wrap }), t("Show long lines in full")),
           toggle(t("Raw"), settings.value.raw, (raw) => choose({ raw }), t("Show lines as they were written")),
         ]}

@@ -3,13 +3,13 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { Histogram } from "../../node/histogram.ts";
-import { needsField, needsNumbers } from "../../search/statistic.ts";
-import { allStatistics, type Statistic, type View } from "../../search/view.ts";
+import { needsCondition, needsField, needsNumbers } from "../../search/statistic.ts";
+import { allStatistics, errorCondition, type Statistic, type View } from "../../search/view.ts";
 import { useCounted, type Counter } from "../../state/counted.ts";
 import { fields, summarise } from "../../state/fields.ts";
 import { countNumbers, curvesMax, type Numbers } from "../../state/numbers.ts";
 import { groupingFields, numericFields } from "../../state/numeric_fields.ts";
-import { results } from "../../state/page.ts";
+import { change, results } from "../../state/page.ts";
 import { narrow } from "../../state/settings.ts";
 import { changeView, shownView } from "../../state/view.ts";
 import { perSecond } from "../../words/quantities.ts";
@@ -17,9 +17,10 @@ import { counted, t } from "../../words/words.ts";
 import { Pointer } from "../bars/pointer.tsx";
 import { timeText, type Stretch } from "../bars/stretch.ts";
 import { Choices } from "../choices.tsx";
+import { Button, Form, TextInput } from "../controls.tsx";
 import { Failure } from "../tabs/shortcoming.tsx";
 import { Curves, groupName } from "./curves.tsx";
-import { Highest } from "./highest.tsx";
+import { OutliersButton } from "./outliers.tsx";
 import { noNumbers, numbersTitle, statisticName } from "./statistics.ts";
 import { GroupName, NumbersTable, resultText } from "./table.tsx";
 
@@ -61,7 +62,7 @@ function skippedText(n: number): string {
 
 // Changing any option also writes the field to the URL, because the UI may have selected the field automatically.
 // `unit` is undefined until there are numeric results.
-function Options({ view: { stat, field, by }, unit }: { view: View; unit?: string }): JSX.Element {
+function Options({ view: { stat, field, condition, by }, unit }: { view: View; unit?: string }): JSX.Element {
   const buttonsMax = narrow.value ? 3 : 4;
   const choose = (part: Partial<View>) => changeView({ field, ...part });
   const fieldsFor = (of: Statistic) => (of === "distinct" ? groupingFields : numericFields)(fields.value);
@@ -75,17 +76,38 @@ function Options({ view: { stat, field, by }, unit }: { view: View; unit?: strin
           all={fieldsFor(stat)} chosen={field} choose={(to) => choose({ field: to })}
         />
       )}
+      {needsCondition(stat) && <ConditionForm key={condition} condition={condition} />}
       <Choices
         name={t("Group by")} labelled buttonsMax={buttonsMax + 1} title={(name) => name || t("none")}
         all={["", ...groupingFields(fields.value, needsField(stat) ? field : "")]} chosen={by} choose={(to) => choose({ by: to })}
       />
-      {needsNumbers(stat) && unit !== undefined && (
-        <div class="highest">
-          <Highest field={field} tab="lines">{perSecond[unit] ? t("List the slowest") : t("List the highest")}</Highest>
-          <Highest field={field} tab="differences">{t("What sets them apart?")}</Highest>
-        </div>
-      )}
+      <div class="shortcuts">
+        {needsNumbers(stat) && unit !== undefined && (
+          <>
+            <Button onClick={() => listHighest(field)}>{perSecond[unit] ? t("List the slowest") : t("List the highest")}</Button>
+            <OutliersButton field={field} />
+          </>
+        )}
+        {!needsCondition(stat) && <Button onClick={() => choose({ stat: "percent", condition: errorCondition })}>{t("Error rate")}</Button>}
+      </div>
     </div>
+  );
+}
+
+function listHighest(field: string): void {
+  const { columns, view } = results.value.search;
+  change({ columns: [...new Set([...columns, field])], live: false, view: { ...view, tab: "lines", sort: field } });
+}
+
+// The pattern requires an operator, because count(FIELD) is a different function.
+function ConditionForm({ condition }: { condition: string }): JSX.Element {
+  const [typed, setTyped] = useState(condition);
+  return (
+    <Form class="one-of condition" submit={() => changeView({ condition: typed.trim() })}>
+      <label for="condition">{t("Condition")}</label>
+      <TextInput id="condition" required pattern=".+[=~<>].*" title={t("Enter a condition such as status>=500.")} value={typed} set={setTyped} />
+      <button type="submit">{t("Apply")}</button>
+    </Form>
   );
 }
 

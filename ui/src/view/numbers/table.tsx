@@ -52,7 +52,8 @@ export function GroupName({ of, place }: { of: Group; place: number }): JSX.Elem
 }
 
 export function resultText({ unit, estimated }: Numbers, stat: Statistic, result: number | null | undefined): string {
-  return typeof result === "number" ? (estimated.includes(stat) ? "~" : "") + measured(result, stat === "rate" ? stat : unit) : "–";
+  const ownUnit = stat === "rate" || stat === "percent" ? stat : stat === "matching" ? "" : unit;
+  return typeof result === "number" ? (estimated.includes(stat) ? "~" : "") + measured(result, ownUnit) : "–";
 }
 
 function Narrowing({ by, value }: { by: string; value: string }): JSX.Element | null {

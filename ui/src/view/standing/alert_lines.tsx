@@ -3,6 +3,7 @@
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { text } from "../../node/json.ts";
+import { said } from "../../node/said.ts";
 import type { Fired } from "../../node/standing.ts";
 import { moment } from "../../search/clock.ts";
 import { fieldIs } from "../../search/condition.ts";
@@ -41,10 +42,11 @@ export function AlertLines({ all, document, by }: LinesProps): JSX.Element {
     const now = Date.now();
     return { from: Math.min(now, since ?? now) - windowsShown * rule.overMs, to: now };
   }, [since, rule.overMs]);
-  const { judged } = useJudged(questionOf(search), rule, fired ? "" : field, shown);
+  const { judged, refusal } = useJudged(questionOf(search), rule, fired ? "" : field, shown);
   return (
     <>
       {all.length > 1 && <Values all={all} chosen={fired} choose={choose} />}
+      {refusal && <p class="error">{said(refusal)}</p>}
       {judged && <Chart judged={judged} rule={rule} />}
       {fired && <LatestLines key={fired.by} search={search} from={fired.since - rule.overMs} />}
     </>

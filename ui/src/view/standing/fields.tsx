@@ -3,6 +3,7 @@
 import type { JSX } from "preact";
 import { moment } from "../../search/clock.ts";
 import { unitOf } from "../../search/statistic.ts";
+import { errorCondition } from "../../search/view.ts";
 import type { Typed } from "../../standing/typed.ts";
 import { fields as fieldsOfLines } from "../../state/fields.ts";
 import { useReceivers } from "../../state/loaded_panels.ts";
@@ -39,18 +40,20 @@ export function NameField({ bind }: Fields): JSX.Element {
 
 export function Threshold({ bind }: Fields): JSX.Element {
   const counts = bind("than").value !== "new";
-  const calc = bind("calc").value;
+  const calc = bind("calc").value.trim();
   const changes = bind("changes");
   const names = useReceivers().join(", ");
   return (
     <>
-      <label for={counts ? "standing-lines" : "standing-unseen"}>{calc ? t("When") : t("When there are")}</label>
+      {counts && <Measure bind={bind} />}
+      <label for={counts ? "standing-lines" : "standing-unseen"}>{calc ? t("When it is") : t("When there are")}</label>
       <div class="sentence">
-        {calc && <code>{calc}</code>}
         <Select aria-label={t("More or fewer")} choices={calc ? sides : conditions} {...bind("than")} />
         {counts ? <Amount bind={bind} /> : <Select id="standing-unseen" choices={absences} {...bind("unseenFor")} />}
       </div>
+      {calc && <MinLines bind={bind} />}
       {counts && <ForEach bind={bind} />}
+      <WorkingHours bind={bind} />
       <label for="standing-notify">{t("Notify")}</label>
       <TextArea
         id="standing-notify"
@@ -72,13 +75,56 @@ export function Threshold({ bind }: Fields): JSX.Element {
 
 function Amount({ bind }: Pick<Fields, "bind">): JSX.Element {
   const least = bind("than").value === "more" ? 0 : 1;
-  const calc = bind("calc").value;
-  const kind = calc ? { placeholder: perSecond[unitOf(calc)] ? "500ms" : "" } : ({ type: "number", min: least, max: 100_000, step: 1 } as const);
+  const calc = bind("calc").value.trim();
+  const unit = unitOf(calc);
+  const placeholder = unit === "percent" ? "5%" : perSecond[unit] ? "500ms" : "";
+  const kind = calc ? { placeholder } : ({ type: "number", min: least, max: 100_000, step: 1 } as const);
   return (
     <>
       <TextInput id="standing-lines" required {...kind} {...bind("lines")} />
       <span>{calc ? t("over") : t("lines in")}</span>
       <Select aria-label={t("Window")} choices={windows} {...bind("over")} />
+    </>
+  );
+}
+
+function Measure({ bind }: Pick<Fields, "bind">): JSX.Element {
+  return (
+    <>
+      <label for="standing-calc">{t("Measure")}</label>
+      <TextInput id="standing-calc" list="standing-calcs" placeholder={t("the number of lines, or a function such as percent(status>=500)")} {...bind("calc")} />
+      <datalist id="standing-calcs">
+        <option value={`percent(${errorCondition})`} label={t("Error rate")} />
+        <option value="percent(status>=500)" />
+      </datalist>
+    </>
+  );
+}
+
+function MinLines({ bind }: Pick<Fields, "bind">): JSX.Element {
+  return (
+    <>
+      <label for="standing-min-lines">{t("Minimum lines")}</label>
+      <div class="sentence">
+        <TextInput id="standing-min-lines" type="number" min={1} step={1} {...bind("minLines")} />
+        <small>{t("With fewer lines in a window, the alert neither fires nor resolves.")}</small>
+      </div>
+    </>
+  );
+}
+
+function WorkingHours({ bind }: Pick<Fields, "bind">): JSX.Element {
+  return (
+    <>
+      <label for="standing-during">{t("Working hours")}</label>
+      <TextArea id="standing-during" placeholder={t("Mon-Fri 08:00-20:00 (optional, one period per line)")} {...bind("during")} />
+      {bind("during").value.trim() && (
+        <>
+          <label for="standing-zone">{t("Time zone")}</label>
+          <TextInput id="standing-zone" required list="standing-zones" {...bind("zone")} />
+          <datalist id="standing-zones">{Intl.supportedValuesOf("timeZone").map((zone) => <option value={zone} />)}</datalist>
+        </>
+      )}
     </>
   );
 }

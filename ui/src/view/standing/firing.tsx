@@ -1,6 +1,7 @@
 // Shows firing alerts in a banner that links to their lines, and renders the bell icon in the toolbar.
 
 import type { JSX } from "preact";
+import { said } from "../../node/said.ts";
 import type { Fired } from "../../node/standing.ts";
 import { moment } from "../../search/clock.ts";
 import { openAll, openStanding } from "../../state/place.ts";
@@ -45,7 +46,7 @@ export function howItIs(fired: Fired): string {
   const time = moment(fired.since);
   if (fired.state === "unjudged") return t("unknown since {time}", { time });
   const lines = fired.lines === 0 ? t("no recent lines") : roundedLines(fired.lines);
-  return `${t("firing since {time}", { time })} · ${fired.shapes.length > 0 ? newPatterns(fired) : lines}`;
+  return `${t("firing since {time}", { time })} · ${fired.shapes.length > 0 ? newPatterns(fired) : said(fired.amount) || lines}`;
 }
 
 export function newPatterns({ lines }: Fired): string {

@@ -88,9 +88,12 @@ function AlertRow({ rule, fired }: { rule: Standing; fired?: Fired }): JSX.Eleme
       <Cell name={t("State")}>
         {fired || rule.state !== "running" ? t(stateText(fired ?? rule)) : t("not firing")}
         {fired && <small>{t("since {time}", { time: moment(fired.since) })}</small>}
-        <Holds of={rule} />
+        <Holds of={rule} fired={fired} />
       </Cell>
-      <Cell name={t("Lines")}>{!fired ? "–" : fired.shapes.length > 0 ? newPatterns(fired) : rounded(fired.lines)}</Cell>
+      <Cell name={t("Lines")}>
+        {!fired ? "–" : fired.shapes.length > 0 ? newPatterns(fired) : rounded(fired.lines)}
+        {fired?.amount && <small>{said(fired.amount)}</small>}
+      </Cell>
     </tr>
   );
 }
@@ -120,9 +123,11 @@ function TransferRow(s: Standing): JSX.Element {
   );
 }
 
-export function Holds({ of }: { of: Standing }): JSX.Element {
+export function Holds({ of, fired }: { of: Standing; fired?: Fired }): JSX.Element {
   return (
     <>
+      {(fired ?? of).tooFewLines && <small>{t("too few lines to evaluate")}</small>}
+      {of.hoursBegin && <small>{t("working hours begin at {time}", { time: moment(of.hoursBegin) })}</small>}
       {of.holds.map(({ paused, only, who, until }) => (
         <small>
           <LineText

@@ -1,7 +1,8 @@
 // Shows how often an alert would have fired in the displayed time range, and updates as the user edits the rule.
 
 import type { JSX } from "preact";
-import { text } from "../../node/json.ts";
+import { text, texts } from "../../node/json.ts";
+import { said } from "../../node/said.ts";
 import type { Range } from "../../search/range.ts";
 import { ruleOf } from "../../standing/rule.ts";
 import { useJudged } from "../../state/loaded_panels.ts";
@@ -16,7 +17,8 @@ interface PreviewProps {
 
 export function Preview({ document, shown }: PreviewProps): JSX.Element {
   const rule = ruleOf(document);
-  const { judged, done } = useJudged(text(document, "question"), rule, text(document, "by"), shown);
+  const { judged, done, refusal } = useJudged(text(document, "question"), rule, text(document, "by"), shown);
+  if (refusal) return <div class="preview"><p class="error" role="status">{said(refusal)}</p></div>;
   if (!judged) return <div class="preview">{t("counting …")}</div>;
   const time = lasting((judged.width * judged.lines.length) / 1000);
   return (
@@ -25,6 +27,7 @@ export function Preview({ document, shown }: PreviewProps): JSX.Element {
       <p role="status">
         {done ? (rule.more ?? rule.fewer) !== undefined && wouldHave(judged.times, time) : t("counting …")}
       </p>
+      {texts(document, "during").length > 0 && <small>{t("This preview ignores the working hours.")}</small>}
     </div>
   );
 }
