@@ -6,6 +6,7 @@
 #include "api/guest_query.h"
 #include "api/params.h"
 #include "oklog/api/route_list.h"
+#include "oklog/query/calculation.h"
 #include "oklog/query/field_sample.h"
 
 namespace oklog::api {
