@@ -504,6 +504,7 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"issuer_away",
      "the signing keys of {issuer} cannot be refreshed, so only tokens signed with previously "
      "loaded keys work: {reason}"},
+    {"sign_in_failing", "users cannot sign in with {issuer}: {reason}"},
     {"sign_on_old_node",
      "node {node} runs an older version that does not support single sign-on, and it will not "
      "start if its access file uses group: or alert. Upgrade that node"},

@@ -114,6 +114,12 @@ struct oidc_options {
   std::string audience;
   std::string groups_claim = "groups";
   std::string ca_file;  // for the issuer's certificate; empty: the system's authorities
+
+  // The web UI signs users in only if it has a client ID.
+  std::string client_id;
+  std::string client_secret_file;  // Empty for a public client.
+  std::string scopes;              // Requested in addition to the standard ones.
+  std::string cli_client_id;       // The public client that "oklog login" uses.
 };
 
 inline constexpr std::size_t stream_memory_default = 1'000'000;

@@ -165,7 +165,6 @@ refusal authorizer::refuse(const refusal& why, std::string_view ip, std::string_
   return why;
 }
 
-// Explains why a user with a valid token matches no line of the access file.
 refusal authorizer::refusal_for_groups(const access::person& who) const {
   if (who.claim == access::groups_claim::present) return denied::needs_group;
   if (who.claim == access::groups_claim::omitted) return denied::needs_fewer_groups;

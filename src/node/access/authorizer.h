@@ -151,6 +151,9 @@ class authorizer final : public http::gate {
   const access::rules& rules() const { return file_->rules(); }
   // Enables single sign-on. `people` must stay alive while the node accepts clients.
   void use_sign_on(sign_on& people) { sign_on_ = &people; }
+  const cluster_keys& keys() const { return keys_; }
+  // Explains why a user with a valid token matches no line of the access file.
+  http::refusal refusal_for_groups(const access::person& who) const;
 
   // --- http::gate
   env::awaitable<void> prepare(const http::request& r) override;
@@ -202,12 +205,14 @@ class authorizer final : public http::gate {
   result<access::principal_ptr> prove(std::string_view header, const http::request& r);
   void note_skewed(const std::string& ip, std::string why);
   access::principal_ptr resume_page(const http::request& r) const;
+  // Authorizes a request from a user whom sign_on::resume() has identified.
+  std::optional<http::refusal> admit_signed_in(http::request& r, const http::route& to,
+                                               const sign_on::verdict& user);
   std::string token_in(const http::request& r) const;
   std::optional<sign_on::verdict> identify(std::string_view token) const;
   verdict admit_by_rules(access::attempt a, std::string_view ip, bool encrypted);
   http::refusal refuse(const http::refusal& why, std::string_view ip, std::string_view what,
                        std::string_view person = {});
-  http::refusal refusal_for_groups(const access::person& who) const;
   void note_node(const ulid& id);
   void audit_request(const http::request& r, const http::route& to);
 

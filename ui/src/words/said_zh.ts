@@ -110,6 +110,7 @@ export const noticesZh: Record<string, string> = {
   issuer_without_groups: "访问文件中有 'shop read shop group:shop-devs' 这样的行之后，-oidc.issuer 才会起作用",
   issuer_keys_missing: "尚未获得 {issuer} 的密钥，无人能够单点登录：{reason}",
   issuer_away: "无法更新 {issuer} 的密钥，只有已知密钥签名的令牌可用：{reason}",
+  sign_in_failing: "用户无法通过 {issuer} 登录：{reason}",
   sign_on_old_node: "{node} 运行的是旧版本，不支持单点登录，访问文件中含有 group: 或 alert 时无法启动；请升级它",
   open_line_nodes: "以下节点尚无法验证身份，仅靠 open 行获得访问：{nodes}；请升级它们，并配置相同的 -cluster.keyring",
   identities_ignored: "来自 {ip} 的请求同时带有令牌 {name} 和个人身份（X-ID-Token）。个人身份会被忽略，因此所有人都获得该令牌的权限。请在 Grafana 的数据源中删除令牌并使用 -oidc.issuer，或者关闭 Forward OAuth Identity",

@@ -20,6 +20,7 @@ class signon_feature final : public feature, private sign_on {
  private:
   env::awaitable<void> find_key(std::string_view token) override;
   verdict identify(std::string_view token) const override;
+  std::optional<verdict> resume(const http::request& /*r*/) const override { return std::nullopt; }
   bool has_issuer() const { return !core_.settings.oidc.issuer.empty(); }
 
   const node_core& core_;
