@@ -89,6 +89,14 @@ class Sorting(cluster.ClusterCase):
             node.stop()
         self.check_source("-files", self.where + "/n?")
 
+    def test_lines_in_a_small_text_block_are_fetched_by_their_exact_ids(self):
+        node = self.node(*oklog.QUICK).start()
+        for line in (b"x=1\n", b"x=3\n", b"x=2\n"):
+            node.forward(line)
+        oklog.until(node.queue_is_empty, "the lines to be stored")
+        node.stop()
+        self.assertEqual(self.attempt("query", "-sort", "x", "-files", node.where + "/store")[0], "x=3\nx=2\nx=1\n")
+
     def test_a_text_file_gives_the_same_results(self):
         self.check_source("-files", self.file("app.log", LOG))
 

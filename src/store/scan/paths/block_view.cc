@@ -90,8 +90,13 @@ bool block_view::prefers_columns() const {
 }
 
 bool block_view::has_coarse_runs() const {
-  return plan.uses(shortcut::coarse_ids) && is_unique() && !ref().memory &&
+  return plan.uses(shortcut::coarse_ids) && !parts_.exact_ids && is_unique() && !ref().memory &&
          wanted.holds(ulid::lowest(ref().min.ms())) && wanted.holds(ulid::highest(ref().max.ms()));
+}
+
+void block_view::use_exact_ids() {
+  if (has_coarse_runs()) parts_.runs.reset();
+  parts_.exact_ids = true;
 }
 
 result<std::string_view> block_view::header() {

@@ -58,6 +58,8 @@ class block_view {
   bool prefers_columns() const;
   // Returns true if runs() has IDs that are only as precise as a count needs (coarse_runs.h).
   bool has_coarse_runs() const;
+  // Makes runs() return exact IDs until the next block. This invalidates its earlier result.
+  void use_exact_ids();
 
   result<std::string_view> header();  // REQUIRES: the block is in a file.
   // Returns one run for each stream, and ignores erasures. REQUIRES: the block is in a file.
@@ -101,6 +103,7 @@ class block_view {
   struct parts {
     erased_lines erased;
     bool one_bucket = false;
+    bool exact_ids = false;
     std::string_view header;
     std::optional<chosen_runs> streams;
     std::optional<chosen_runs> runs;

@@ -45,6 +45,9 @@ std::vector<text_hit>& row_finder::number_hits(std::string_view text) {
 }
 
 result<path_outcome> row_finder::collect(block_view& view, std::string_view text, bool all) {
+  // A sort later fetches its lines by these IDs (rule K67).
+  const time_histogram& counts = view.plan.empty;
+  if (counts.by_fields() && counts.fields()->sorting()) view.use_exact_ids();
   TRY_LET(const chosen_runs* const runs, view.runs());
   const scan_timer timed = view.time(&query_stats::merge_time);
   const block_choice& choice = runs->choice;
