@@ -230,6 +230,8 @@ constexpr command_guide command_guides[] = {
   oklog alert add oom -q OutOfMemory -over 5m -more-than 3 -notify https://hook/...
   # Notify Alertmanager if a host sends no lines for 10 minutes.
   oklog alert add quiet -by host -over 10m -fewer-than 1 -notify alertmanager://am:9093
+  # Watch the error rate, but only during working hours.
+  oklog alert add errors -calc 'percent(status>=500)' -above 5% -during 'Mon-Fri 08:00-20:00'
   # Report error patterns that have not occurred in the last 7 days.
   oklog alert add unusual -where level=error -new 7d -notify https://hook/...
   # Define a receiver that users with the `alert` permission may use for the topic shop.
@@ -244,7 +246,8 @@ constexpr command_guide command_guides[] = {
               "`receivers remove` is an alias for `disallow`. To match text, use -search or -q.",
      .actions = "add list show test mute unmute pause resume remove allow disallow receivers",
      .groups = {{"SELECT LINES", "q where search topic"},
-                {"WHEN TO FIRE", "over more-than fewer-than new by for"},
+                {"WHEN TO FIRE",
+                 "over more-than fewer-than calc above min-lines new by for during"},
                 {"NOTIFY", "notify set template changes repeat only"},
                 {"OUTPUT", "json"}}},
     {.verb = "standing",

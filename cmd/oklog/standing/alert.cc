@@ -29,6 +29,7 @@
 #include "oklog/api/saved_question.h"
 #include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
+#include "oklog/base/text.h"
 #include "oklog/base/ulid.h"
 #include "oklog/env/env.h"
 #include "oklog/env/real.h"
@@ -158,11 +159,20 @@ std::optional<int> read_condition(const flags& f, const alert_options& o,
     return f.wrong(
         "more-than",
         "the alert needs a condition. Use -more-than N for too many lines (0 fires on any line), "
-        "-fewer-than N for too few (1 fires on silence), or -new 7d for new patterns");
+        "-fewer-than N for too few (1 fires on silence), -new 7d for new patterns, or "
+        "-calc 'percent(status>=500)' -above 5% for an error rate");
   }
   rule.more_than = listed ? o.more_than.value_or(0) : o.more_than;
   rule.fewer_than = o.fewer_than;
   rule.calc = o.calc;
+  if (const std::string counted = o.calc.condition(); !counted.empty()) {
+    say_warnings("alert", {{"where", counted}});
+    if (o.calc.is_share() && std::ranges::count(o.asked.pattern.where, counted) > 0) {
+      return f.wrong("where",
+                     "selects only the lines that -calc counts, so the share would always be 100%. "
+                     "Remove this condition");
+    }
+  }
   rule.by = o.by;
   rule.expect = o.expect;
   for (const auto& [name, text, into] :
@@ -182,6 +192,20 @@ std::optional<int> read_condition(const flags& f, const alert_options& o,
   if (!within) return f.wrong("new", within.error().what);
   if (*within <= duration::zero()) return f.wrong("new", "expected a duration such as 7d");
   rule.new_within = *within;
+  return std::nullopt;
+}
+
+// The parser would only ask for a whole number, and the user would then drop the percent sign.
+std::optional<int> refuse_percentage_of_lines(const flags& f,
+                                              const std::vector<std::string>& args) {
+  for (std::size_t i = 1; i < args.size(); ++i) {
+    if (!args[i].ends_with('%') || !args[i - 1].starts_with('-')) continue;
+    const std::string name(trim_left(args[i - 1], "-"));
+    if (name != "more-than" && name != "fewer-than") continue;
+    return f.wrong(name, "counts lines. For a share of the lines, use -calc 'percent(CONDITION)' " +
+                             std::string(name == "more-than" ? "-above " : "-below ") +
+                             excerpt(args[i]));
+  }
   return std::nullopt;
 }
 
@@ -727,6 +751,7 @@ int run_alert(const std::vector<std::string>& args) {
       "node. Exit codes: 0 done, 1 refused, 2 error, 3 some nodes did not respond.",
       "add|list|show|test|mute|unmute|pause|resume|remove|allow|disallow|receivers [NAME] [flags]");
   declare(f, o);
+  if (auto code = refuse_percentage_of_lines(f, args)) return *code;
   if (auto code = f.parse(args)) return *code;
   if (o.words.size() == 3 && o.words[0] == "receivers" && o.words[1] == "remove") {
     o.words = {"disallow", o.words[2]};

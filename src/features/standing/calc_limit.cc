@@ -96,8 +96,12 @@ std::string calc_limit::requested_functions() const {
 
 result<> check_limit(const calc_limit& limit) {
   const char* const side = limit.below.empty() ? "above" : "below";
-  if (limit.function.empty())
-    return wrong_part(side, "this option requires calc, such as p95(duration_ms)");
+  const bool is_percentage = (limit.above + limit.below).ends_with('%');
+  if (limit.function.empty()) {
+    return wrong_part(side, is_percentage
+                                ? "this option requires calc, such as percent(status>=500)"
+                                : "this option requires calc, such as p95(duration_ms)");
+  }
   const auto calc = calculation::parse(limit.function);
   if (!calc) return wrong_part("calc", calc.error().what);
   if (calc->functions().size() != 1)
@@ -107,7 +111,7 @@ result<> check_limit(const calc_limit& limit) {
   }
   if (limit.is_share()) return check_share_limit(limit, side);
   if (bound_of(limit).unit) return {};
-  if ((limit.above + limit.below).ends_with('%'))
+  if (is_percentage)
     return wrong_part(side, "a percentage requires a share as calc, such as percent(status>=500)");
   return wrong_part(side, "expected a number, a duration or a size, such as 800, 250ms or 3MB");
 }

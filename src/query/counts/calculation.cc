@@ -17,6 +17,26 @@ constexpr const char* known_functions =
     "expected count, rate, count(distinct NAME), count(CONDITION), percent(CONDITION), or one of "
     "sum, avg, min, max, p50 to p99.9 with a field, such as p95(duration_ms)";
 
+// Rejects search syntax, which a condition would take literally, so that an alert never fired.
+result<> check_single_condition(const condition_text& condition) {
+  if (condition.op == "~") return {};
+  for (const std::string_view word : {" AND ", " OR ", " and ", " or ", "&&", "||"}) {
+    const std::size_t at = condition.value.find(word);
+    if (at == std::string::npos) continue;
+    if (split_condition(trim(condition.value.substr(at + word.size()))).op.empty()) continue;
+    return fail(errc::invalid,
+                "expected a single condition. To restrict the lines that are counted, add the "
+                "other condition to the query");
+  }
+  const bool is_list = condition.value.find(',') != std::string::npos &&
+                       condition.value.find(' ') == std::string::npos;
+  if (condition.op != "=" || (!is_list && condition.value.find('*') == std::string::npos))
+    return {};
+  return fail(errc::invalid,
+              "a condition cannot have a list of values or a wildcard. Use a regular expression, "
+              "as in status~^(500|503)$ or path~^/api/");
+}
+
 // Splits at the commas that are neither in quotes nor in parentheses. The value of a condition
 // may contain nested parentheses, and a backslash there escapes the next character.
 std::vector<std::string_view> split_functions(std::string_view text) {
@@ -125,6 +145,9 @@ result<> calculation::add(std::string_view text) {
     f.condition = inside;
     return add_condition(std::move(f));
   }
+  if (word == "distinct" && !inside.empty()) {
+    return fail(errc::invalid, "did you mean count(distinct " + excerpt(inside) + ")?");
+  }
   const std::optional<calc_kind> kind = kind_with_field(word);
   if (!kind) return fail(errc::invalid, known_functions);
   f.kind = *kind;
@@ -147,6 +170,7 @@ result<> calculation::add_condition(calc_function f) {
                 "the parentheses and quotes in a condition must be balanced. To match a single "
                 "one, use a regular expression and put a backslash before the character");
   }
+  TRY(check_single_condition(split_condition(f.condition)));
   TRY_LET(const field_condition condition, field_condition::make(f.condition, false));
   f.field = need_field(split_condition(f.condition).name, f);
   fields_[f.field].condition = f.condition;

@@ -35,6 +35,15 @@ class SharesAndHours(AlertCase):
         oklog.until(lambda: note in self.alert(nodes[1], "list")[0], "the list to show the next start")
         self.alert(node, "test", "errors")
 
+    def test_wrong_guesses_get_advice(self) -> None:
+        node = self.node(*oklog.QUICK).start()
+        for flags, advice in (("-more-than 5%", "-calc 'percent(CONDITION)' -above 5%"), ("-above 5%", "percent(status>=500)"),
+                              ("-more-than 0 -hours 8-20", "-during"),
+                              ("-calc percent(status=500,503) -above 5%", "regular expression"),
+                              ("-where status>=500 -calc percent(status>=500) -above 5%", "always be 100%")):
+            with self.subTest(flags):
+                self.assertIn(advice, self.alert(node, "add", "errors", *flags.split(), code=2)[1])
+
     def test_rule_files_set_export_and_remove_the_settings(self) -> None:
         node = self.node(*oklog.QUICK).start()
 

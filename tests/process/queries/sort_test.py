@@ -119,7 +119,11 @@ class Sorting(cluster.ClusterCase):
         for flags, advice in (("-order took", "-sort took"), ("-sort took -m 10001", "10,000"),
                               ("-sort took -c", "cannot be combined"),
                               ("-sort took -top path", "already sorted"), ("-sort took:asc -order desc", "contradicts"),
-                              ("-calc percent(took)", "percent(status>=500)"), ("-sort=", "one field")):
+                              ("-calc percent(took)", "percent(status>=500)"), ("-sort=", "one field"),
+                              ("-calc percent(status=500,503)", "status~^(500|503)$"), ("-calc count(path=/a/*)", "wildcard"),
+                              ("-calc percent(status>=500&&path=/a)", "a single condition"),
+                              ("-calc distinct(user)", "count(distinct user)"), ("-distinct user", "count(distinct FIELD)"),
+                              ("-sum bytes", "sum(bytes)"), ("-sort took -desc", "highest values first")):
             with self.subTest(flags):
                 self.assertIn(advice, self.attempt("query", *flags.split(), "-files", path, code=2)[1])
 
