@@ -83,6 +83,8 @@ class Sorting(cluster.ClusterCase):
         self.assertEqual(sum(json.loads(self.attempt(*store, "-c", "-every", "1h", "-json")[0])["counts"]), 12002)
         self.assertRegex(self.tool(nodes[2], "search_lines", {"sort": "n", "limit": 2}), "(?s) 11999,.* 11998,")
         self.assertIn('"/p0": 20', self.tool(nodes[2], "count_lines", {"calc": "percent(status>=500)", "by": "path"}))
+        self.assertNotIn("increase", self.tool(nodes[2], "count_lines", {"calc": "percent(status>=500)", "every": "10m",
+                                                                         "search": "n<10"}))
         self.attempt("case", "add", "slow", "status=502", "-C", "0", "-store", nodes[0].api)
         self.assertEqual(self.attempt(*store, "-case", "slow", "-sort", "n", "-m", "1")[0], text([REQUESTS[11990]]))
         for node in nodes:

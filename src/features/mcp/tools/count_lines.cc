@@ -116,8 +116,10 @@ void note_missing_group(const tool_call& call, const json& counts, tool_answer& 
 // of time steps that are each at least twice as high as all earlier steps.
 std::optional<std::uint64_t> start_of_rise(const json& counts) {
   std::map<std::uint64_t, double> steps;
+  bool has_gaps = false;  // A step without a share or an average does not count as zero.
   for (const json& row : list_in(counts, "rows")) {
     const json& results = list_in(row, "results");
+    has_gaps = has_gaps || (steps.empty() && !results.empty() && results.front().is_null());
     if (results.empty() || !results.front().is_number()) continue;
     steps[count_in(row, "from_ms")] += results.front().get<double>();
   }
@@ -132,7 +134,8 @@ std::optional<std::uint64_t> start_of_rise(const json& counts) {
     // The first step may be shorter than the others, so it is not a fair baseline for the second.
     const bool comparable = from_ms > second_ms || (from_ms == second_ms && highest == 0);
     const double rise = value - highest;
-    if (comparable && rise > 0 && rise >= highest) {
+    const bool has_baseline = !has_gaps || from_ms != steps.begin()->first;
+    if (comparable && has_baseline && rise > 0 && rise >= highest) {
       if (from_ms != run_end_ms) run_begin_ms = from_ms;
       run_end_ms = from_ms + width_ms;
       if (rise > largest) found = run_begin_ms;
