@@ -79,9 +79,12 @@ function Amount({ bind }: Pick<Fields, "bind">): JSX.Element {
   const unit = unitOf(calc);
   const placeholder = unit === "percent" ? "5%" : perSecond[unit] ? "500ms" : "";
   const kind = calc ? { placeholder } : ({ type: "number", min: least, max: 100_000, step: 1 } as const);
+  const { value, set } = bind("lines");
+  // A number field cannot hold a function's threshold such as "5%", so it starts empty if the function is removed.
+  const shown = calc || Number.isFinite(Number(value)) ? value : "";
   return (
     <>
-      <TextInput id="standing-lines" required {...kind} {...bind("lines")} />
+      <TextInput key={calc === ""} id="standing-lines" required {...kind} value={shown} set={set} />
       <span>{calc ? t("over") : t("lines in")}</span>
       <Select aria-label={t("Window")} choices={windows} {...bind("over")} />
     </>
