@@ -8,6 +8,9 @@ export interface Run {
 
 const code = /\x1b\[([\d;:]*)m/g;
 
+// Replaces the colour codes with spaces, so that all other characters keep their offsets.
+export const withBlankColours = (text: string): string => text.replace(code, (found) => " ".repeat(found.length));
+
 // Splits the text into styled runs that exclude the escape codes. Returns undefined if the text has no such codes.
 export function runsOf(text: string): Run[] | undefined {
   if (!text.includes("\x1b[")) return undefined;

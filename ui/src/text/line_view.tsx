@@ -4,15 +4,29 @@ import type { ComponentChild, JSX } from "preact";
 import { runsOf } from "./ansi.ts";
 import { pieces } from "./visible.ts";
 
+// Returns ranges of `text` that begin between `from` and `to`, in order, each with a function that wraps its content.
+export type Decorator = (text: string, from: number, to: number) => { from: number; to: number; wrap: (content: JSX.Element) => JSX.Element }[];
+
 interface Part {
   text: string;
   from?: number; // By default, the whole text is shown.
   to?: number;
   ranges?: readonly number[]; // The ranges to highlight, as offsets in the whole text.
   broken?: boolean; // If true, newlines break the line, as in a stack trace. Otherwise they appear as symbols.
+  decorate?: Decorator;
 }
 
-export function LineText(part: Part): JSX.Element {
+const decoratedMax = 500; // Each decorated range of a coloured text requires another pass over that text.
+
+export function LineText({ decorate, ...part }: Part): JSX.Element {
+  if (!decorate) return styled(part);
+  const { text, to = text.length } = part;
+  let at = part.from ?? 0;
+  const next = (end: number) => styled({ ...part, from: at, to: (at = Math.min(end, to)) });
+  return <>{decorate(text, at, to).slice(0, decoratedMax).flatMap((range) => [next(range.from), range.wrap(next(range.to))])}{next(to)}</>;
+}
+
+function styled(part: Part): JSX.Element {
   const { text, from = 0, to = text.length, ranges = [], broken = false } = part;
   const feed = broken ? "\n" : <span class="feed">↵ </span>;
   const marked = (a: number, b: number) => withMarks(text, a, b, ranges, feed);

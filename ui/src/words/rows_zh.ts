@@ -5,6 +5,8 @@ export const rowsZh: Record<string, string> = {
   "Raw": "原文",
   "Show lines as they were written": "按原样显示日志行",
   "Toggle raw lines": "切换是否显示原文",
+  "Find all lines with this ID": "查找包含此 ID 的所有日志行",
+  "Resize the details": "调整详情面板的宽度",
   "Same host": "同一主机",
   "Skip to the lines": "跳到日志行",
 

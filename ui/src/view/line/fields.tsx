@@ -16,6 +16,7 @@ import { ChartButton } from "../numbers/offer.tsx";
 import { useVirtual } from "../virtual.ts";
 import { ColumnButton } from "./column_button.tsx";
 import { Frames } from "./frames.tsx";
+import { idLinks } from "./id_link.tsx";
 
 const shownMax = 60; // Longer lists go into a scrolling box that renders only the visible rows.
 const rowPx = 21; // An estimated row height that is sufficient for most rows.
@@ -109,7 +110,7 @@ function FieldCells({ name, value, asked, hidden, isAbove, stop }: Named & { sto
       </th>
       <td>
         <span class="value">
-          {value === null ? <i>null</i> : <Frames text={isAbove ? `${value.split(/[\r\n]/)[0]} …` : value} to={valueChars} />}
+          {value === null ? <i>null</i> : <Frames text={isAbove ? `${value.split(/[\r\n]/)[0]} …` : value} to={valueChars} decorate={idLinks(false)} />}
         </span>
         <span class="acts">
           {is && (

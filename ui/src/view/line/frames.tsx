@@ -1,7 +1,7 @@
 // Shows multi-line text, and collapses repetitive stack frames unless they contain a match.
 
 import type { JSX } from "preact";
-import { LineText } from "../../text/line_view.tsx";
+import { LineText, type Decorator } from "../../text/line_view.tsx";
 import { overlaps } from "../../text/ranges.ts";
 import { folded } from "../../text/stack.ts";
 import { t } from "../../words/words.ts";
@@ -11,12 +11,13 @@ interface FramesProps {
   from?: number;
   to: number;
   marks?: readonly number[];
+  decorate?: Decorator;
 }
 
-export function Frames({ text, from = 0, to, marks = [] }: FramesProps): JSX.Element {
+export function Frames({ text, from = 0, to, marks = [], decorate }: FramesProps): JSX.Element {
   const parts = folded(text.slice(from, to)).map(({ packages, ...part }) => {
     const span = [from + part.from, from + part.to] as const;
-    const lines = <LineText text={text} from={span[0]} to={span[1]} ranges={marks} broken />;
+    const lines = <LineText text={text} from={span[0]} to={span[1]} ranges={marks} decorate={decorate} broken />;
     if (packages.length === 0) return lines;
     return (
       <details class="frames" open={overlaps(marks, span)}>

@@ -19,6 +19,7 @@ import { stackChars, useMarks } from "../list/cells.tsx";
 import { CopyButton } from "./copy.tsx";
 import { Fields } from "./fields.tsx";
 import { Frames } from "./frames.tsx";
+import { idLinks } from "./id_link.tsx";
 
 const firstChars = 8 * 1024; // The number of characters that are rendered in the first frame.
 const shownChars = 32 * 1024; // The number of characters rendered in the next frame, and added on each request for more.
@@ -75,7 +76,7 @@ function Whole({ text, marks }: { text: string; marks: readonly number[] }): JSX
   return (
     <>
       <div class="whole" ref={(box) => focusableIfScrolling(box)}>
-        <Frames text={text} from={begin} to={end} marks={marks} />
+        <Frames text={text} from={begin} to={end} marks={marks} decorate={idLinks(true)} />
       </div>
       {(begin > 0 || end < text.length) && (
         <div class="facts">

@@ -10,7 +10,8 @@ import type { Line } from "../../state/lines.ts";
 import { matchers } from "../../state/page.ts";
 import type { Field, Span } from "../../text/field.ts";
 import { fieldsOf } from "../../text/fields.ts";
-import { cut, LineText } from "../../text/line_view.tsx";
+import { longIdsIn } from "../../text/ids.ts";
+import { cut, LineText, type Decorator } from "../../text/line_view.tsx";
 import { Name } from "../../text/name.tsx";
 import { overlaps, union } from "../../text/ranges.ts";
 import { readable } from "../../text/readable.ts";
@@ -21,10 +22,9 @@ import { lineCount, number, t } from "../../words/words.ts";
 import { levels } from "../bars/levels.ts";
 import { Frames } from "../line/frames.tsx";
 import type { Look } from "./look.ts";
-import { fitting, leading, podLabels } from "./widths.ts";
+import { cellChars, fitting, leading, podLabels } from "./widths.ts";
 
 const textChars = 2048; // The maximum number of characters of a line that a row shows.
-const cellChars = 200;
 const arrangedChars = 16 * 1024; // Longer lines are shown raw, because parsing them would slow down scrolling.
 export const stackChars = 128 * 1024; // This higher limit applies to indented multi-line text, such as stack traces.
 const idChars = { least: 16, kept: 6 }; // IDs with at least `least` characters may be cut to `kept` characters.
@@ -67,12 +67,12 @@ function draw(line: Line, marks: readonly number[], look: Look): JSX.Element {
           </span>
         )}
       </div>
-      {look.columns.map(({ name }) => {
+      {look.columns.map(({ name, shorten }) => {
         const value = valueOf(line, name, look.headed ? fields : []).slice(0, cellChars);
         const isLeading = leading.includes(name);
         return (
           <div class={podLabels.includes(name) ? "host" : isLeading ? name.replace(serviceField, "topic") : "field"} role="gridcell" data-name={name} title={isLeading ? origin : value}>
-            {name === "level" ? <LineText text={value} ranges={shown.levelMatches ? [0, value.length] : none} /> : <Name text={value} />}
+            {name === "level" ? <LineText text={value} ranges={shown.levelMatches ? [0, value.length] : none} /> : <Name text={value} shorten={shorten} />}
           </div>
         );
       })}
@@ -96,6 +96,8 @@ function arranged(line: Line, fields: readonly Field[], marks: readonly number[]
   const { message, details, levelAt } = readable(withoutCr(line.line), fields, {
     level: levels.find((level) => level === line.level) ?? "",
     host: knownValue(line, "host") ?? "",
+    service: line.service,
+    formatFields: line.formatFields,
     columns: brief && stack.field ? [...columns, stack.field] : columns,
     isRowTime: (date) => isSameTime(date, line.time),
     marks: brief ? none : marks,
@@ -126,11 +128,18 @@ function skipped({ text, marks, quietFrom }: Shown, { chars, follows }: Look): S
   return [cut(text, Math.min(quietFrom, fitting(text, room))), cut(text, field)];
 }
 
+// The style sheet shortens these IDs, so they are still selected and copied in full. An ID with a match stays whole.
+const shortIds = (marks: readonly number[]): Decorator => (text, from, to) =>
+  longIdsIn(text, from, to)
+    .filter((id) => !overlaps(marks, [id.from, id.to]))
+    .map((id) => ({ ...id, wrap: (content) => <span class="short-id">{content}</span> }));
+
 function Beginning({ continues, look, ...shown }: Shown & { continues: boolean; look: Look }) {
   const { text, marks, quietFrom } = shown;
   const [kept, from] = skipped(shown, look);
   const to = cut(text, reach(text, from, textChars));
-  const plain = (a: number, b: number) => a < b && <LineText text={text} from={a} to={b} ranges={marks} broken={look.wrap} />;
+  const decorate = !look.raw && !look.wrap && text.length > look.chars ? shortIds(marks) : undefined;
+  const plain = (a: number, b: number) => a < b && <LineText text={text} from={a} to={b} ranges={marks} broken={look.wrap} decorate={decorate} />;
   const part = (a: number, b: number) => [
     plain(a, Math.min(b, quietFrom)),
     b > quietFrom && <span class="details">{plain(Math.max(a, quietFrom), b)}</span>,

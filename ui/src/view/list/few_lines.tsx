@@ -21,7 +21,7 @@ function BriefLine(record: LogRecord): JSX.Element {
   const line = record.line.slice(0, readChars);
   const level = levels.find((l) => l === record.level) ?? "";
   const isRowTime = (date: string) => isSameTime(date, record.time);
-  const { message, details } = readable(line, fieldsOf(line), { level, host: "", columns: [], marks: [], isRowTime });
+  const { message, details } = readable(line, fieldsOf(line), { ...record, level, host: "", columns: [], marks: [], isRowTime });
   const brief = ({ text }: { text: string }) => <LineText text={text} to={Math.min(text.length, shownChars)} />;
   return (
     <li style={{ "--level": levelColour(level) }}>

@@ -13,6 +13,9 @@ let opening: ReturnType<typeof setTimeout> | undefined;
 
 export const cancelOpening = (): void => clearTimeout(opening);
 
+// Runs `act` after a short delay, unless another click calls cancelOpening() first.
+export const unlessDoubleClick = (act: () => unknown): void => void (opening = setTimeout(act, doubleClickMs));
+
 export function clicked(e: MouseEvent, rows: Rows, reading: Reading): void {
   const on = e.target as Element;
   const line = reading.find(Number(on.closest<HTMLElement>(".one")?.dataset.key), rows.results);
@@ -21,7 +24,7 @@ export function clicked(e: MouseEvent, rows: Rows, reading: Reading): void {
   rows.results.follow(false);
   // The panel would move or cover a word that the user is about to select with a double click.
   const mayBeDouble = !reading.opened.value && !narrow.value && on.closest(".line");
-  if (mayBeDouble) opening = setTimeout(() => (reading.opened.value = line), doubleClickMs);
+  if (mayBeDouble) unlessDoubleClick(() => (reading.opened.value = line));
   else toggle(line, rows, reading);
 }
 

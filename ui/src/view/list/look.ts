@@ -9,6 +9,7 @@ import type { Line } from "../../state/lines.ts";
 import type { Reading } from "../../state/reading.ts";
 import type { Results } from "../../state/results.ts";
 import { narrow, settings } from "../../state/settings.ts";
+import type { Shortener } from "../../text/short_names.ts";
 import { leading, podLabels, widthOf, Widths } from "./widths.ts";
 
 export interface Column {
@@ -20,7 +21,7 @@ export interface Look {
   dated: boolean; // True if times include the date, because some lines are not from today.
   raw: boolean; // True if lines are shown exactly as they were written.
   headed: boolean; // True if the user has chosen columns, in which case all columns have headings.
-  columns: readonly Column[]; // The columns between the time and the text.
+  columns: readonly (Column & { shorten: Shortener })[]; // The columns between the time and the text.
   chars: number; // The number of characters of a line's text that are visible.
   wrap?: boolean;
   follows?: boolean; // True if the lines belong to a single request.
@@ -33,6 +34,9 @@ const headingExtra = { leading: 2, chosen: 5 }; // Extra width for the sort arro
 const elapsedWidth = "  +119 min".length;
 const crampedChars = 110;
 const gap = 2;
+const textWidth = { chars: 42, share: 0.5 }; // The columns shrink to leave the smaller of these widths to the text.
+const suffixWidth = "…k2xq7".length;
+const phone = { scale: 13 / 11, gap: 1.5 }; // On a phone, the columns have a smaller font and gap. This must match list.css.
 const edges = 4; // The combined padding on both sides of a row, in characters.
 
 // `across` is the number of characters that fit in a row.
@@ -51,10 +55,27 @@ export function useLook(results: Results, reading: Reading, across: number): Loo
   const isCramped = reading.opened.value && !narrow.value && across < crampedChars;
   const columns = columnsFor(chosen, widths, raw).filter(({ name }) => !isCramped || ["level", serviceField, ...chosen].includes(name));
   return useMemo(() => {
-    const others = columns.reduce((sum, c) => sum + c.width + gap, timeWidth(dated, since) + gap);
+    const fitted = narrowed(columns, across, timeWidth(dated, since)).map((c) => ({ ...c, shorten: widths.shortener(c.name, c.width) }));
+    const others = fitted.reduce((sum, c) => sum + c.width + gap, timeWidth(dated, since) + gap);
     const chars = Math.max(20, across - edges - (narrow.value ? 0 : others)); // Phones put columns above the text.
-    return { dated, raw, headed: chosen.length > 0, columns, chars, wrap, follows, since };
-  }, [dated, raw, wrap, follows, since, chosen, JSON.stringify(columns), across, narrow.value]);
+    return { dated, raw, headed: chosen.length > 0, columns: fitted, chars, wrap, follows, since };
+  }, [dated, raw, wrap, follows, since, chosen, JSON.stringify(columns.map((c) => [c, widths.distinct(c.name)])), across, narrow.value]);
+}
+
+// Narrows the columns until the text has enough space. The style sheet could do that too, but names can only be
+// shortened properly if their width is known.
+function narrowed(wanted: readonly Column[], across: number, time: number): Column[] {
+  const columns = wanted.map((c) => ({ ...c }));
+  const gaps = (columns.length + 1) * (narrow.value ? phone.gap : gap);
+  const row = narrow.value ? across * phone.scale : across - Math.min(textWidth.chars, (across - edges) * textWidth.share);
+  const excess = columns.reduce((sum, c) => sum + c.width, edges + time + gaps) - row;
+  // A pod's name usually repeats the service's, so all but its suffix gives way first.
+  const pod = columns.some((c) => c.name === serviceField) && columns.find((c) => podLabels.includes(c.name));
+  for (let n = 0; n < excess && columns.length > 0; n++) {
+    const widest = pod && pod.width > suffixWidth ? pod : columns.reduce((a, b) => (b.width > a.width ? b : a));
+    if (widest.width > suffixWidth) widest.width--;
+  }
+  return columns;
 }
 
 function columnsFor(chosen: readonly string[], widths: Widths, raw: boolean): Column[] {

@@ -9,6 +9,7 @@ import { t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
 import { Opened } from "../line/opened.tsx";
 import { move, toggleAround } from "./input.ts";
+import { PanelEdge } from "./panel_edge.tsx";
 import type { Rows } from "./rows.ts";
 import { useChange } from "./scrolling.ts";
 
@@ -35,6 +36,7 @@ export function LinePanel({ line, rows, reading }: { line: Line; rows: Rows; rea
         {icon("×", t("Close the details"), close)}
       </div>
       <Opened key={line.key} line={line} />
+      {!narrow.value && <PanelEdge />}
     </section>
   );
 }

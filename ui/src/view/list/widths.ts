@@ -5,16 +5,19 @@ import { serviceField } from "../../node/record.ts";
 import { knownValue, valueOf } from "../../state/line_values.ts";
 import type { Line } from "../../state/lines.ts";
 import { fieldsOf } from "../../text/fields.ts";
+import { shortener, type Shortener } from "../../text/short_names.ts";
 import { withoutCr } from "../../text/visible.ts";
 
 export const podLabels = ["pod", "pod_name", "k8s.pod.name", "k8s_pod_name", "kubernetes.pod.name", "kubernetes.pod_name"];
 export const leading = ["level", serviceField, ...podLabels, "host", "topic"]; // These columns appear automatically.
 const sampled = 60; // The number of new lines to sample for columns whose values require parsing the text.
+const valuesMax = 1000; // The number of distinct values per column that are compared when a value is shortened.
+export const cellChars = 200;
 
 export class Widths {
   private readonly widths = new Map<string, number>(); // characters
-  private readonly firstValues = new Map<string, string>();
-  private readonly differing = new Set<string>();
+  private readonly values = new Map<string, Set<string>>();
+  private readonly shorteners = new Map<string, [key: string, shorten: Shortener]>(); // The last one for each column.
   private readonly seen = new WeakMap<object, number>(); // The highest line key seen so far in each list.
   private hasOwnTopics = false; // True if a line's topic is neither "default" nor its service name.
   private hasOwnHosts = false; // True if a line has no pod. Otherwise, the pod replaces the host.
@@ -25,11 +28,21 @@ export class Widths {
     return this.widths.get(name) ?? 0;
   }
 
+  distinct(name: string): number {
+    return this.values.get(name)?.size ?? 0;
+  }
+
+  shortener(name: string, width: number): Shortener {
+    const key = `${width} ${this.distinct(name)}`;
+    if (this.shorteners.get(name)?.[0] !== key) this.shorteners.set(name, [key, shortener(this.values.get(name) ?? [], width)]);
+    return this.shorteners.get(name)![1];
+  }
+
   // The level, service and pod appear if any line has a value. The host and topic appear if values differ.
   isWorthShowing(name: string): boolean {
     if (this.chosen.includes(name)) return true;
     if (name !== "host" && name !== "topic") return this.of(name) > 0;
-    return this.differing.has(name) && (name === "host" ? this.hasOwnHosts : this.hasOwnTopics);
+    return this.distinct(name) > 1 && (name === "host" ? this.hasOwnHosts : this.hasOwnTopics);
   }
 
   // Updates the widths from the lines in this list that have not been seen yet.
@@ -49,10 +62,9 @@ export class Widths {
   }
 
   private note(name: string, value: string): void {
-    const first = this.firstValues.get(name);
-    if (first === value) return;
-    if (first === undefined) this.firstValues.set(name, value);
-    else this.differing.add(name);
+    const values = this.values.get(name) ?? new Set();
+    if (values.has(value)) return;
+    if (values.size < valuesMax) this.values.set(name, values.add(value.slice(0, cellChars)));
     this.widths.set(name, Math.max(this.of(name), widthOf(value)));
   }
 }

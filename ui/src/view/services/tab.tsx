@@ -1,7 +1,7 @@
 // The Services tab has a row for each service, with its volume over time, its errors and the findings about it.
 
 import type { JSX } from "preact";
-import { useMemo, useState } from "preact/hooks";
+import { useMemo, useRef, useState } from "preact/hooks";
 import { sum, type Levels } from "../../node/histogram.ts";
 import { serviceField } from "../../node/record.ts";
 import { withoutChoice } from "../../search/chosen.ts";
@@ -12,6 +12,8 @@ import { latestReport, openLines } from "../../state/findings.ts";
 import { draft, editDraft, results, revise } from "../../state/page.ts";
 import { buckets, countServices, rankServices, type Service } from "../../state/services.ts";
 import { LineText } from "../../text/line_view.tsx";
+import { Name, useShortener } from "../../text/name.tsx";
+import type { Shortener } from "../../text/short_names.ts";
 import { andMore, counted, joined, lineCount, number, t } from "../../words/words.ts";
 import { levelColour, levelName, levels } from "../bars/levels.ts";
 import { stacked } from "../bars/stack.ts";
@@ -52,6 +54,8 @@ export function ServicesTab(): JSX.Element {
 }
 
 function ServiceTable({ services }: { services: readonly Service[] }): JSX.Element {
+  const body = useRef<HTMLTableSectionElement>(null);
+  const shorten = useShortener(body, "th button", services.map((s) => s.name));
   return (
     <table id="services" aria-label={t("Services")} {...useButtonGrid()}>
       <thead>
@@ -63,7 +67,7 @@ function ServiceTable({ services }: { services: readonly Service[] }): JSX.Eleme
           <th class="found">{t("What changed?")}</th>
         </tr>
       </thead>
-      <tbody>{services.map((s) => <ServiceRow key={s.name} {...s} />)}</tbody>
+      <tbody ref={body}>{services.map((s) => <ServiceRow key={s.name} {...s} shorten={shorten} />)}</tbody>
     </table>
   );
 }
@@ -73,12 +77,12 @@ function showLines(service: string): void {
   revise((chips) => [withoutChoice(chips, serviceField), service ? fieldIs(serviceField, service) : where(`!${serviceField}`)]);
 }
 
-function ServiceRow({ name, levels: of, lines, errors, findings }: Service): JSX.Element {
+function ServiceRow({ name, levels: of, lines, errors, findings, shorten }: Service & { shorten: Shortener }): JSX.Element {
   const [most, setMost] = useState(findingsMax);
   const byLevel = joined(...levels.map((level) => of[level] && `${levelName(level)} ${number(sum(of[level]))}`));
   return (
     <tr onClick={(e) => (e.target as Element).closest("button:not(th *)") ?? showLines(name)}>
-      <th scope="row"><Button title={name}>{name ? <LineText text={name} /> : <i>{t("no service")}</i>}</Button></th>
+      <th scope="row"><Button title={name}>{name ? <Name text={name} shorten={shorten} /> : <i>{t("no service")}</i>}</Button></th>
       <td class="volume" title={byLevel}><Volume of={of} /></td>
       <td class="amount">{number(lines)}</td>
       <td class={errors > 0 ? "amount failing" : "amount"}>{number(errors)}</td>

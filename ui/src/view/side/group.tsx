@@ -2,7 +2,7 @@
 
 import { computed, signal } from "@preact/signals";
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import type { Field, Value } from "../../node/fields.ts";
 import { serviceField } from "../../node/record.ts";
 import { chosenBy, toggled, withoutChoice } from "../../search/chosen.ts";
@@ -12,7 +12,8 @@ import { isColumn } from "../../state/columns.ts";
 import { beingCounted, countValues, needsCount } from "../../state/fields.ts";
 import { addCondition, revise } from "../../state/page.ts";
 import { LineText } from "../../text/line_view.tsx";
-import { Name } from "../../text/name.tsx";
+import { Name, useShortener } from "../../text/name.tsx";
+import type { Shortener } from "../../text/short_names.ts";
 import { lineCount, number, t } from "../../words/words.ts";
 import { levelColour, levels } from "../bars/levels.ts";
 import { Button } from "../controls.tsx";
@@ -89,9 +90,15 @@ function Values({ field, only, preview, most = shownMax }: GroupProps): JSX.Elem
   const offered = [...new Set(only ?? [...lines.keys(), ...chosen])];
   const shown = offered.filter((value, i) => all || offered.length <= most || i < most - 1 || chosen.includes(value));
   const others = field.lines - values.reduce((n, v) => n + v.lines, 0);
+  const box = useRef<HTMLDivElement>(null);
+  const shorten = useShortener(box, ".text", offered.map((value) => value.slice(0, valueChars)));
   return (
     <>
-      {shown.map((value) => <ValueRow key={value} of={field} value={value} lines={lines.get(value) ?? 0} chosen={chosen.includes(value)} />)}
+      <div ref={box}>
+        {shown.map((value) => (
+          <ValueRow key={value} of={field} value={value} lines={lines.get(value) ?? 0} chosen={chosen.includes(value)} shorten={shorten} />
+        ))}
+      </div>
       {shown.length < offered.length && <Button class="count" onClick={() => showAll(true)}>{t("Show more")}</Button>}
       {all && !only && field.exact && others > 0 && <p>{t("{lines} with other values", { lines: lineCount(others) })}</p>}
       {/* Any click in a preview opens the field properly, which starts the count. */}
@@ -118,7 +125,7 @@ function mostOf({ values }: Field): string {
   return seen.map((v) => v.value.slice(0, 60)).join(", ");
 }
 
-function ValueRow({ of, value, lines, chosen }: Value & { of: Field; chosen: boolean }): JSX.Element {
+function ValueRow({ of, value, lines, chosen, shorten }: Value & { of: Field; chosen: boolean; shorten: Shortener }): JSX.Element {
   const what = `${of.name}=${value || t("empty")}`;
   const without = fieldIs(of.name, value, { not: true });
   const toggle = () => revise((all) => [withoutChoice(all, of.name), toggled(all, of.name, value)]);
@@ -128,7 +135,7 @@ function ValueRow({ of, value, lines, chosen }: Value & { of: Field; chosen: boo
   return (
     <div class="value" title={`${value}: ${amount}`}>
       <Button class="pick" aria-label={t("Only {what}", { what })} aria-pressed={chosen} disabled={!without} onClick={toggle}>
-        <span class="text">{value ? <Name text={value.slice(0, valueChars)} /> : <i>{t("empty")}</i>}</span>
+        <span class="text">{value ? <Name text={value.slice(0, valueChars)} shorten={shorten} /> : <i>{t("empty")}</i>}</span>
       </Button>
       <span class="counted">{amount}</span>
       <span class="share" style={{ "--share": `${lines && Math.max(4, share)}%`, color: colour }} />
