@@ -1,10 +1,12 @@
 // Tracks which line is open and which line has the keyboard cursor.
 
 import { signal } from "@preact/signals";
-import { topicIs, fieldIs, type Condition } from "../search/condition.ts";
+import { fieldIs, type Condition } from "../search/condition.ts";
 import { emptySearch, type Search } from "../search/search.ts";
+import { knownValue } from "./line_values.ts";
 import type { Line } from "./lines.ts";
 import { Results, type Side } from "./results.ts";
+import { sourceConditions, SourceResults } from "./source_results.ts";
 
 // Selects the sources from which a line's surrounding lines are loaded.
 export type Scope = "source" | "host" | "everything";
@@ -41,12 +43,18 @@ export class Around {
     readonly line: Line,
     readonly scope: Scope,
   ) {
-    this.results = new Results(searchAround(line, scope), { at: line.ulid, rows: aroundRows });
+    const [search, start] = [searchAround(line, scope), { at: line.ulid, rows: aroundRows }];
+    this.results = scope === "source" ? new SourceResults(line, search, start) : new Results(search, start);
     void this.results.run();
   }
 
   on(side: Side): Line[] {
     return this.results.lines.all.filter((l) => (side === "older" ? l.ulid < this.line.ulid : l.ulid > this.line.ulid));
+  }
+
+  // Returns true if any of the surrounding lines differs from the line in this label.
+  hasSeveral(label: string): boolean {
+    return this.results.lines.all.some((l) => knownValue(l, label) !== knownValue(this.line, label));
   }
 }
 
@@ -60,9 +68,8 @@ export function searchAround(line: Line, scope: Scope): Search {
   };
 }
 
-// Lines have the same source if their topic, host and source labels match, even if they used different connections.
-function conditionsFor({ topic, labels = [] }: Line, scope: Scope): Condition[] {
-  const same = (...names: string[]) => labels.flatMap(([name, value]) => (names.includes(name) && fieldIs(name, value)) || []);
-  if (scope === "everything") return [];
-  return scope === "host" ? same("host") : [topicIs(topic), ...same("host", "source")];
+function conditionsFor(line: Line, scope: Scope): Condition[] {
+  if (scope === "source") return sourceConditions(line);
+  const host = scope === "host" ? new Map(line.labels).get("host") : undefined;
+  return host === undefined ? [] : [fieldIs("host", host)!];
 }

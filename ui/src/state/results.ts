@@ -179,7 +179,7 @@ export class Results {
     return o;
   }
 
-  private edge(side: Side): string {
+  protected edge(side: Side): string {
     return (side === "older" ? this.lines.first : this.lines.last)?.ulid ?? this.at;
   }
 

@@ -181,7 +181,7 @@ test("lines: the lines surrounding a match can be shown", async () => {
   await w.text(".near:last-child", /line 160/);
   const around = Array.from({ length: 21 }, (_, i) => `line ${140 + i}`);
   assert.deepEqual(await w.lines(), around);
-  assert.deepEqual(mock.last().getAll("where"), ["topic=web", "host=web1"]);
+  assert.deepEqual(mock.last().getAll("where"), ["topic=web", "label.host=web1"]);
   const rows = w.page.locator("#list").getByRole("row").filter({ has: w.page.locator(".line") });
   assert.equal(await rows.count(), around.length, "each neighbour is a row of its own");
   assert.equal(await w.page.locator("[role=row] [role=row]").count(), 0);

@@ -52,8 +52,11 @@ export function useLook(results: Results, reading: Reading, across: number): Loo
   const since = follows && results.ends.older.value === "end" ? results.lines.first?.time : undefined;
   const dated = !isToday(results.lines.first) || !isToday(results.lines.last);
   // The panel shows where the open line comes from, so a narrow list beside it gives that space to the text.
+  // The pod or host stays if the surrounding lines come from several.
   const isCramped = reading.opened.value && !narrow.value && across < crampedChars;
-  const columns = columnsFor(chosen, widths, raw).filter(({ name }) => !isCramped || ["level", serviceField, ...chosen].includes(name));
+  const staysVisible = (name: string) =>
+    ["level", serviceField, ...chosen].includes(name) || (name !== "topic" && [...reading.around.value.values()].some((a) => a.hasSeveral(name)));
+  const columns = columnsFor(chosen, widths, raw).filter(({ name }) => !isCramped || staysVisible(name));
   return useMemo(() => {
     const fitted = narrowed(columns, across, timeWidth(dated, since)).map((c) => ({ ...c, shorten: widths.shortener(c.name, c.width) }));
     const others = fitted.reduce((sum, c) => sum + c.width + gap, timeWidth(dated, since) + gap);
