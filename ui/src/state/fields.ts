@@ -1,8 +1,8 @@
-// Loads the fields of the matching lines and their most frequent values. The counts are first estimated from the
-// newest lines, and expanded fields are then counted in all lines. A node counts labels without reading any text.
+// Loads the fields of the matching lines and their most frequent values. The counts are first estimated from a
+// sample, and expanded fields are then counted in all lines. A node counts labels without reading any text.
 
 import { computed, signal, type ReadonlySignal } from "@preact/signals";
-import { until } from "../base/wait.ts";
+import { sleep, until } from "../base/wait.ts";
 import { askLabels, readField, readSample, type Field, type Label, type Sample } from "../node/fields.ts";
 import { sum, type Histogram } from "../node/histogram.ts";
 import { readProgress } from "../node/progress.ts";
@@ -17,11 +17,13 @@ import { alreadyParsed } from "./parsing.ts";
 import { keepCounting } from "./recount.ts";
 import type { Results } from "./results.ts";
 import { settings } from "./settings.ts";
+import { spreadSample } from "./spread_sample.ts";
 
 const valuesMax = "500"; // The maximum number of values to count per field.
+const spreadPatienceMs = 1000; // After this time, the newest lines stand in for a sample of the whole range.
 
 const sampled = signal<Sample | undefined>(undefined);
-const labels = signal<readonly Label[]>([]); // This includes labels that are not in the newest lines.
+const labels = signal<readonly Label[]>([]); // This includes labels that are not in the sample.
 const counted = signal<ReadonlyMap<string, Field>>(new Map());
 const waited = signal<readonly { name: string }[]>([]); // One entry for each running or queued count.
 export const summarised = signal<Results | undefined>(undefined); // The search whose sample is being shown.
@@ -97,12 +99,19 @@ export async function summarise(of: Results): Promise<void> {
   const times = fixed(of.search, of.range.value);
   let sample: Sample | undefined;
   await readProgress(ask("fields", of.search, times), signal, (answer) => (sample = readSample(answer)));
+  const isPartial = sample?.fields.some((f) => !f.exact);
+  const spread = isPartial && spreadSample(of, signal).then((better) => (sample = better ?? sample));
+  if (spread) await Promise.race([spread, sleep(spreadPatienceMs, signal)]);
   if (signal.aborted) return;
   counted.value = new Map(staying.map((f) => [f.name, f]));
   labels.value = [];
   sampled.value = sample;
   summarised.value = of;
-  if (sampledLines.value === 0 || !asksForAll(of.search)) return;
+  if (!spread) return;
+  await spread;
+  if (signal.aborted) return;
+  sampled.value = sample;
+  if (!asksForAll(of.search)) return;
   const found = await askLabels({ from: of.search.from, to: of.search.to || "now", ...times }, signal);
   if (!signal.aborted) labels.value = found;
 }

@@ -37,8 +37,8 @@ export const rowsZh: Record<string, string> = {
   "No field or value was found.": "未找到字段或值。",
   "Only frequent values could be searched.": "只能在常见值中查找。",
   "{lines} with other values": "另有 {lines}为其他值",
-  "These values come from the newest {n} lines. Open a field to count all lines.":
-    "展开字段即可精确统计；在此之前，其值取自最新的 {n} 行。",
+  "These values come from a sample of {n} lines. Open a field to count all lines.":
+    "展开字段即可精确统计；在此之前，其值取自 {n} 行样本。",
   "Sort by time": "按时间排序",
   "Sorting by {name} did not finish.": "按 {name} 排序未完成。",
   "These are the first {n} of {lines} sorted by {name}.": "{lines}已按 {name} 排序，这里显示前 {n} 行。",

@@ -116,6 +116,27 @@ test("side: a field with one value is listed while the user filters by it or sho
   await w.close();
 });
 
+test("side: a field called service never shares its heading with the list of services", async () => {
+  let derived = ["api"];
+  const field = (name: string, values: string[]) => ({ name, lines: 60 * values.length, total: 120, values: values.map((value) => ({ value, lines: 60 })) });
+  mock.fields = (p, res) => {
+    const own = field("service", ["api", "db"]);
+    json(res, p.has("name") ? (p.get("name") === "service" ? own : field("service_name", derived)) : { fields: [own], sample: { lines: 1000, of: 1000 } });
+  };
+  const w = await Watched.open(browser, `${home}?where=service=api`);
+  await w.text("#side", /^serviceapi60db60/);
+  assert.deepEqual(await listed(w), ["service"]);
+
+  derived = ["gateway", "worker"]; // Here, the field names the services that these two have called.
+  await w.page.goto(`${home}?q=called`);
+  await w.text("#side", /gateway.*api/);
+  assert.deepEqual(await listed(w), ["service_name", "service"]);
+  await w.page.getByLabel("Find a field or value").fill("serv");
+  await w.page.locator("#side [role=status]").waitFor({ state: "attached" });
+  assert.deepEqual(await listed(w), ["service_name", "service"]);
+  await w.close();
+});
+
 test("chips: a filter chip can be edited, inverted, disabled and removed", async () => {
   const w = await Watched.open(browser, `${home}?q=&where=host=web1&not=healthcheck`);
   const asked = (part: string) => w.page.waitForURL((url) => url.search.includes(part));

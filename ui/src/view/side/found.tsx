@@ -15,11 +15,12 @@ export function Found({ part, known }: { part: string; known: readonly Field[] }
   const fits = (text: string) => text.toLowerCase().includes(part.toLowerCase());
   // Discard the node's counts for these fields, because they do not come from the current search's lines.
   const unknown = further.filter((f) => !known.some((k) => k.name === f.name)).map((f) => ({ ...f, values: [], exact: false }));
-  const groups = [...known, ...unknown].flatMap((field) => {
-    if (fits(field.name)) return <Group key={field.name} field={field} />;
+  const listed = [...known, ...unknown];
+  const groups = listed.flatMap((field) => {
+    if (fits(field.name)) return <Group key={field.name} field={field} listed={listed} />;
     const values = [...field.values, ...(further.find((f) => f.name === field.name)?.values ?? [])];
     const only = values.map((v) => v.value).filter(fits);
-    return only.length > 0 ? <Group key={`=${field.name}`} field={field} only={only} /> : [];
+    return only.length > 0 ? <Group key={`=${field.name}`} field={field} listed={listed} only={only} /> : [];
   });
   const outcome = answer?.fields ? groups.length === 0 && t("No field or value was found.") : t("Only frequent values could be searched.");
   return (

@@ -25,9 +25,12 @@ const valueChars = 200;
 export const alwaysOpen = [serviceField, "level"];
 const turned = signal<Readonly<Record<string, boolean>>>({}); // The fields that the user has opened or closed.
 
+// True if the search selects values of a field that is literally called "service".
+export const choosesService = computed(() => chips.value.some((c) => chosenBy(c, "service").length > 0));
+
 // The most recently opened field comes first, because the user is waiting for its counts.
 export const openFields = computed(() => {
-  const names = new Set([...Object.keys(turned.value).reverse(), ...alwaysOpen]);
+  const names = new Set([...Object.keys(turned.value).reverse(), ...alwaysOpen, ...(choosesService.value ? ["service"] : [])]);
   return [...names].filter((name) => turned.value[name] ?? true);
 });
 
@@ -41,6 +44,7 @@ export function isInUse(field: Field): boolean {
 
 interface GroupProps {
   field: Field;
+  listed: readonly Field[]; // All fields that the sidebar offers.
   most?: number; // This replaces `shownMax`.
   preview?: boolean; // If true, the field is open by default, but shows only the sample's estimates until it is used.
   only?: readonly string[]; // If set, only these values are shown, because the user searched for them.
@@ -49,6 +53,7 @@ interface GroupProps {
 export function Group(props: GroupProps): JSX.Element {
   const { field, only, preview } = props;
   const { name } = field;
+  const heading = name === serviceField && !props.listed.some((f) => f.name === "service") ? t("service") : name;
   const isPreview = preview && !Object.hasOwn(turned.value, name);
   const open = only !== undefined || isPreview || openFields.value.includes(name);
   const counting = beingCounted.value.has(name) && !field.exact;
@@ -66,7 +71,7 @@ export function Group(props: GroupProps): JSX.Element {
         }}
       >
         <summary>
-          <LineText text={name === serviceField ? t("service") : name} />
+          <LineText text={heading} />
           {open && counting && <span class="most">{t("counting …")}</span>}
           {!open && (
             <span class="most">

@@ -16,7 +16,7 @@ import { buttonsIn, leftRight, moveFocus, setTabStop, upDown } from "../arrows.t
 import { Button, TextInput } from "../controls.tsx";
 import { Dialog } from "../dialogs/dialog.tsx";
 import { later } from "../dialogs/later.tsx";
-import { alwaysOpen, Group, isInUse, openFields, shownMax } from "./group.tsx";
+import { alwaysOpen, choosesService, Group, isInUse, openFields, shownMax } from "./group.tsx";
 import "./side.css";
 
 const Found = later(async () => (await import("./found.tsx")).Found);
@@ -76,17 +76,17 @@ function FieldList(): JSX.Element {
       onFocusIn={tabToBoxOnly}
     >
       <TextInput type="search" tabindex={0} aria-label={t("Find a field or value")} placeholder={t("Find a field or value")} value={part} set={setPart} />
-      {part.trim() ? <Found part={part.trim()} known={all} /> : <Groups all={all.filter((f) => isInUse(f) || isTelling(f))} rows={rows} />}
+      {part.trim() ? <Found part={part.trim()} known={all} /> : <Groups all={withOneService(all.filter((f) => isInUse(f) || isTelling(f)))} rows={rows} />}
     </aside>
   );
 }
 
 // Lists as many fields as fit in `rows`. If there is space left, the common fields also show their values.
 function Groups({ all, rows }: { all: readonly Field[]; rows: number }): JSX.Element {
-  const valuesOf = (name: string) => all.find((f) => f.name === name)?.values.length ?? 0;
-  const levels = Math.min(shownMax, valuesOf("level"));
+  const levels = Math.min(shownMax, all.find((f) => f.name === "level")?.values.length ?? 0);
+  const services = all.find((f) => f.name === serviceField || (f.name === "service" && choosesService.value));
   const servicesMax = Math.min(shownMax, 12 - levels); // This leaves space for other fields.
-  const values = levels + Math.min(servicesMax, valuesOf(serviceField));
+  const values = levels + Math.min(servicesMax, services?.values.length ?? 0);
   const isShort = !listsAll.value && !narrow.value && asksForAll(results.value.search);
   const room = rows - values;
   let spare = narrow.value ? 0 : room - all.length - 1;
@@ -106,14 +106,22 @@ function Groups({ all, rows }: { all: readonly Field[]; rows: number }): JSX.Ele
   };
   return (
     <>
-      {shown.map((f) => <Group key={f.name} field={f} preview={previews.has(f)} most={f.name === serviceField ? servicesMax : previews.get(f)} />)}
+      {shown.map((f) => <Group key={f.name} field={f} listed={all} preview={previews.has(f)} most={f === services ? servicesMax : previews.get(f)} />)}
       {shown.length < all.length ? (
         <Button class="count" onClick={listAll}>{t("All {n} fields", { n: number(all.length) })}</Button>
       ) : (
-        sampledLines.value > 0 && <p>{t("These values come from the newest {n} lines. Open a field to count all lines.", { n })}</p>
+        sampledLines.value > 0 && <p>{t("These values come from a sample of {n} lines. Open a field to count all lines.", { n })}</p>
       )}
     </>
   );
+}
+
+// If the user filters by a field called "service" that has all the service names, that field replaces the list of services.
+function withOneService(listed: readonly Field[]): readonly Field[] {
+  const [own, derived] = ["service", serviceField].map((name) => listed.find((f) => f.name === name));
+  if (!own || !choosesService.value) return listed;
+  const isNeeded = derived && (isInUse(derived) || derived.values.some(({ value }) => !own.values.some((v) => v.value === value)));
+  return isNeeded ? listed : [own, ...listed.filter((f) => f !== own && f !== derived)];
 }
 
 function repeatsServices({ name, values }: Field, all: readonly Field[]): boolean {
@@ -121,7 +129,7 @@ function repeatsServices({ name, values }: Field, all: readonly Field[]): boolea
   return /^(topic|service|app|container)$/.test(name) && values.length > 0 && values.every(({ value }) => value === "default" || services.includes(value));
 }
 
-// A label that does not occur in the newest lines has no values until it has been counted.
+// A label that does not occur in the sample has no values until it has been counted.
 function isWorthListing({ values, exact }: Field): boolean {
   return values.some((v) => v.value !== "") || (values.length === 0 && !exact);
 }
