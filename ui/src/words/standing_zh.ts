@@ -29,6 +29,8 @@ export const standingZh: Record<string, string> = {
   "for {time}": "持续 {time}",
   "for each {field}": "按 {field} 分别判断",
   "notifies {who}": "通知 {who}",
+  "Yellow bars crossed the threshold, but are not part of a current alert. The rule may not have been running then.":
+    "黄色柱越过了阈值，但不属于当前的告警。规则当时可能并未运行。",
   "The peak is {most} lines per window, and the threshold is {limit}": "每个时间窗最多 {most} 行；阈值为 {limit}",
   "Show lines": "查看相关日志",
   "Show these lines in a search": "在搜索中查看这些日志",

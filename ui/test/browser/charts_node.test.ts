@@ -145,5 +145,10 @@ test("charts: the Alert me button next to a p95 chart creates an alert on that p
   await button(w, "Save").click();
   await w.text(".standing", /p95\(duration_ms\) above 11000 over 5 min · for each path/);
   await w.text("#firing", /p95-duration_ms · \/[ab] firing/);
+  await w.text(".judged", /^firing since/);
+  await w.page.waitForFunction(() => {
+    const [bar, period] = [".fires", ".alert-period"].map((part) => document.querySelector(`.judged ${part}`)!.getBoundingClientRect());
+    return bar!.height > 0 && Math.abs(bar!.x - period!.x) < 2;
+  });
   await w.close();
 });

@@ -54,6 +54,34 @@ test("standing: a firing alert is shown at the top of the UI and links to its li
   await w.close();
 });
 
+test("standing: the chart of a firing alert marks its start, and shows only the bars since then as firing", async () => {
+  const { version } = mock.documents.put("alert", "oom", { ...oom, by: "host,pod,zone" });
+  mock.documents.running = [{ kind: "alert", name: "oom", version, state: "running", alerts: [{ by: 'web0,"a,""b""",', state: "firing", since: ago(20), count: 5 }] }];
+  answerLines(); // The lines were above the threshold long before the alert began.
+  const w = await Watched.open(browser, home + "?q=tea");
+  const [since] = /firing since [\d: -]*\d/.exec(await w.text("#firing", /firing since/))!;
+  await w.page.locator("#firing button").first().click();
+  await w.text(".judged", new RegExp(`${since}.*Yellow bars`));
+  const [chart, period, red, yellow] = await Promise.all(["svg", ".alert-period", ".fires", ".earlier"].map((part) => w.page.locator(`.judged ${part}`).boundingBox()));
+  const minutePx = chart!.width / 80; // The chart covers twelve windows before the alert, and the 20 minutes since.
+  for (const x of [period!.x, red!.x, yellow!.x + yellow!.width]) assert.ok(Math.abs(x - chart!.x - 60 * minutePx) < 2 * minutePx, `${x - chart!.x} px`);
+  assert.deepEqual(mock.last("histogram").getAll("where"), ["env=prod", "host=web0", 'pod=a,"b"', '!"zone"']);
+  await w.close();
+});
+
+test("standing: the chart of an alert on a function has the window that started the alert", async () => {
+  const { version } = mock.documents.put("alert", "slow", { question: "q=done", over: "5m", calc: "p95(took)", above: "2" });
+  mock.documents.running = [{ kind: "alert", name: "slow", version, state: "running", alerts: [{ state: "firing", since: ago(7), count: 5 }] }];
+  const w = await Watched.open(browser, home + "?q=tea");
+  const request = w.page.waitForRequest(/calc=p95/);
+  await w.page.locator("#firing button").first().click();
+  const asked = new URL((await request).url()).searchParams;
+  const [from, to] = [Date.parse(asked.get("from")!), Date.parse(asked.get("to")!)];
+  assert.equal((to + 1 - from) / Number(asked.get("buckets")), 5 * minute);
+  assert.equal((to - Date.parse(ago(7))) % (5 * minute), 0);
+  await w.close();
+});
+
 test("standing: the list of alerts and outputs puts firing alerts first, and shows the lag of each managed output", async () => {
   fill(120, "<i>" + "-long".repeat(30));
   mock.documents.missing = ["node 01KAHX4ZFM did not respond"];

@@ -6,7 +6,7 @@ import { text } from "../../node/json.ts";
 import { said } from "../../node/said.ts";
 import type { Fired } from "../../node/standing.ts";
 import { moment } from "../../search/clock.ts";
-import { fieldIs } from "../../search/condition.ts";
+import { fieldIs, where } from "../../search/condition.ts";
 import { questionOf, searchOf } from "../../search/question.ts";
 import type { Search } from "../../search/search.ts";
 import { ruleOf } from "../../standing/rule.ts";
@@ -40,23 +40,33 @@ export function AlertLines({ all, document, by }: LinesProps): JSX.Element {
   const since = fired?.since;
   const shown = useMemo(() => {
     const now = Date.now();
-    return { from: Math.min(now, since ?? now) - windowsShown * rule.overMs, to: now };
-  }, [since, rule.overMs]);
+    const start = Math.min(now, since ?? now);
+    // A function's windows do not overlap in the chart, so one of them has to be the window that started the alert.
+    const to = rule.calc ? start + Math.floor((now - start) / rule.overMs) * rule.overMs : now;
+    return { from: start - windowsShown * rule.overMs, to };
+  }, [since, rule.overMs, rule.calc]);
   const { judged, refusal } = useJudged(questionOf(search), rule, fired ? "" : field, shown);
+  // The bar of a function's window starts where the window ends, because that is when its result can start an alert.
+  const shift = judged && rule.calc && fired ? judged.width - 1 : 0;
   return (
     <>
       {all.length > 1 && <Values all={all} chosen={fired} choose={choose} />}
       {refusal && <p class="error">{said(refusal)}</p>}
-      {judged && <Chart judged={judged} rule={rule} />}
+      {judged && <Chart judged={{ ...judged, from: judged.from + shift }} rule={rule} since={fired?.state === "firing" ? fired.since : Infinity} />}
       {fired && <LatestLines key={fired.by} search={search} from={fired.since - rule.overMs} />}
     </>
   );
 }
 
-// Narrows the search to one field value. If the rule groups by several fields, the search is left unchanged.
-function ofValue(s: Search, field: string, value: string): Search {
-  const condition = field && value && !field.includes(",") ? fieldIs(field, value) : undefined;
-  return condition ? { ...s, conditions: [...s.conditions, condition] } : s;
+// Narrows the search to one alert's lines. If the rule groups by several fields, the value is a CSV row in which an
+// empty cell means that the field is missing.
+function ofValue(s: Search, by: string, value: string): Search {
+  if (!by || !value) return s;
+  const fields = by.split(",");
+  const cells = [...`${value},`.matchAll(/(?:"((?:[^"]|"")*)"|([^,]*)),/g)].map(([, quoted, plain]) => quoted?.replaceAll('""', '"') ?? (plain || undefined));
+  const values = fields.length > 1 ? cells : [value];
+  const conditions = fields.flatMap((name, i) => (values[i] === undefined ? where(`!"${name.trim()}"`) : fieldIs(name.trim(), values[i]) ?? []));
+  return { ...s, conditions: [...s.conditions, ...conditions] };
 }
 
 interface ValuesProps {
