@@ -24,6 +24,7 @@ const initial: Settings = { wrap: false, raw: false, bars: true, changes: true, 
 
 export const settings = stored("oklog.settings", readSettings);
 export const narrow = signal(false); // True if the window is as narrow as a phone screen.
+export const medium = signal(false); // True if the window is too narrow for three cards side by side, as it is on a phone.
 
 export function choose(part: Partial<Settings>): void {
   settings.value = { ...settings.value, ...part };
@@ -40,9 +41,11 @@ function readSettings(json: string): Settings {
 }
 
 export function applySettings(): void {
-  const media = matchMedia("(max-width: 720px)");
-  narrow.value = media.matches;
-  media.addEventListener("change", () => (narrow.value = media.matches));
+  for (const [isWithin, px] of [[narrow, 720], [medium, 1100]] as const) {
+    const media = matchMedia(`(max-width: ${px}px)`);
+    isWithin.value = media.matches;
+    media.addEventListener("change", () => (isWithin.value = media.matches));
+  }
   effect(() => {
     zone.value = settings.value.zone;
     document.documentElement.dataset.theme = settings.value.theme;

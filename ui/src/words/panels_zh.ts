@@ -28,6 +28,7 @@ export const panelsZh: Record<string, string> = {
   "Group": "分组",
   "Service": "服务",
   "Errors": "错误",
+  "Errors over time": "各时段的错误",
   "no service": "无服务名",
   "1 service": "1 个服务",
   "{n} services": "{n} 个服务",

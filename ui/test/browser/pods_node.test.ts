@@ -35,8 +35,8 @@ test("services: 300 services with four levels each need three requests, and the 
   const w = await open("tab=services");
   await w.text(".tab .summary", /^300 services$/);
   const rows = await w.page.locator("#services tbody tr").evaluateAll((all) => all.map((row) => [...row.children].map((cell) => cell.textContent).join("|")));
-  assert.deepEqual(rows.slice(0, 2), [`${odd}||2|2|`, "mail||3|1|"]);
-  assert.equal(rows.filter((row) => row.endsWith("||5|0|")).length, 298);
+  assert.deepEqual(rows.slice(0, 2), [`${odd}||2||2|`, "mail||3||1|"]);
+  assert.equal(rows.filter((row) => row.endsWith("||5||0|")).length, 298);
   assert.equal(await w.page.evaluate(() => performance.getEntriesByType("resource").filter((r) => /histogram.*service/.test(r.name)).length), 3);
   await w.page.locator("#q").press("ArrowDown");
   await w.page.keyboard.press("Enter");

@@ -35,6 +35,8 @@ test("changes: a long cause loses its exception's type first and then its middle
   const f = finding({ summary: "failed ← DaoException: no tier ← PoolException: main - Connection is not available" });
   assert.equal(causeOf(f, 60), "PoolException: main - Connection is not available");
   assert.equal(causeOf(f, 40), "main - Connection is not available");
+  assert.equal(causeOf(f, 32), "…- Connection is not available");
+  assert.equal(causeOf(f, 24), "…is not available");
   assert.equal(causeOf(f, 21), "main - …not available");
 });
 

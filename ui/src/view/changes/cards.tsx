@@ -1,14 +1,14 @@
 // Shows the "What changed?" report, with a card for each of the most important findings and full details on request.
 
 import type { ComponentChildren, JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Fact, Finding } from "../../node/findings.ts";
 import { folded, sameLines, shownReport } from "../../state/examined.ts";
 import { findChanges, linesOf, openLines } from "../../state/findings.ts";
 import { useLoaded } from "../../state/loaded.ts";
 import { results } from "../../state/page.ts";
 import type { Results } from "../../state/results.ts";
-import { narrow } from "../../state/settings.ts";
+import { medium, narrow } from "../../state/settings.ts";
 import { LineText } from "../../text/line_view.tsx";
 import { andMore, joined, t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
@@ -22,6 +22,7 @@ import styles from "./cards.css?inline";
 adoptStyles(styles);
 
 const cardsMax = 3;
+const causeChars = { most: 130, least: 20, step: 5 };
 
 // The previous report is dimmed and stays visible until the next one arrives.
 export function Cards(): JSX.Element {
@@ -36,7 +37,7 @@ export function Cards(): JSX.Element {
   const cards = findings.slice(0, inFull ? undefined : cardsMax);
   // The other new errors are listed in the space that the cards leave free.
   const free = cardsMax - cards.length;
-  const errorsMax = isFolded ? 1 : narrow.value ? free : 3;
+  const errorsMax = isFolded ? 1 : medium.value ? free : 3;
   const errors = newErrors.slice(0, inFull ? undefined : free && errorsMax);
   const all = findings.length + newErrors.length;
   const more = all - cards.length - errors.length;
@@ -69,7 +70,7 @@ export function Cards(): JSX.Element {
             <i>{cards.length > 0 ? t("Other new errors") : t("New errors")}</i>
             {errors.map((f) => (
               <Lead to={f} of={answer!.of} title={joined(titleOf(f), figuresOf(f), timeOf(f))}>
-                <LineText text={`${f.service}: ${inFull ? f.summary : causeOf(f, narrow.value ? 45 : 55 * free)}`} />
+                <LineText text={`${f.service}: ${inFull ? f.summary : causeOf(f, narrow.value ? 45 : medium.value ? 60 : 55 * free)}`} />
                 {inFull && <i> · {joined(figuresOf(f), timeOf(f))}</i>}
               </Lead>
             ))}
@@ -94,9 +95,26 @@ function Lead({ to, of, title, ...props }: LeadProps): JSX.Element {
   return <Button title={`${title}\n${to.summary}`.trim()} aria-current={isCurrent} onClick={() => openLines(to, of)} {...props} />;
 }
 
+const exampleRows = (parts: string[]) => parts.map((part) => <div><LineText text={part} /></div>);
+
+// Shortens the cause until it fits. Its length cannot be computed, because it depends on where the lines wrap.
+function FittedExample({ fact }: { fact: Fact }): JSX.Element {
+  const box = useRef<HTMLElement>(null);
+  const [{ chars }, setFit] = useState({ chars: causeChars.most });
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(() => setFit({ chars: causeChars.most }));
+    observer.observe(box.current!);
+    return () => observer.disconnect();
+  }, [fact]);
+  useLayoutEffect(() => {
+    const { clientHeight, lastElementChild } = box.current!;
+    if (clientHeight > 0 && lastElementChild!.clientHeight > clientHeight && chars > causeChars.least) setFit({ chars: chars - causeChars.step });
+  });
+  return <code ref={box}>{exampleRows([...partsOf(fact).slice(-3, -1), causeOf(fact, chars)])}</code>;
+}
+
 function Card({ f, all, of, inFull }: { f: Finding; all: readonly Finding[]; of: Results; inFull: boolean }): JSX.Element {
   const row = (label: string, text: string) => <><i>{label}</i> <span><LineText text={text} /></span></>;
-  const example = (parts: string[]) => <code>{parts.map((part) => <div><LineText text={part} /></div>)}</code>;
   const events = f.justBefore.map((e) => <Lead to={e} of={of} title={eventText(e)}>{row(t("Preceded by:"), eventText(e))}</Lead>);
   const shared = f.shared.length > 0 && <p>{row(t("In common:"), joined(...f.shared))}</p>;
   const slow = slowElsewhere(f, all);
@@ -104,7 +122,7 @@ function Card({ f, all, of, inFull }: { f: Finding; all: readonly Finding[]; of:
   const symptoms = new Set(slow ? [slow, ...f.symptoms] : f.symptoms);
   const details = () => [events, shared, [...symptoms].map((s) => (
     <Lead to={s} of={of} title={titleOf(s)}>
-      <i>{t("Meanwhile:")}</i> <span><b><LineText text={titleOf(s)} /></b> {figuresOf(s)} {f.symptoms.includes(s) && example(partsOf(s))}</span>
+      <i>{t("Meanwhile:")}</i> <span><b><LineText text={titleOf(s)} /></b> {figuresOf(s)} {f.symptoms.includes(s) && <code>{exampleRows(partsOf(s))}</code>}</span>
     </Lead>
   ))];
   return (
@@ -112,7 +130,7 @@ function Card({ f, all, of, inFull }: { f: Finding; all: readonly Finding[]; of:
       <Lead class="gist" to={f} of={of} title={titleOf(f)}>
         <b><LineText text={titleOf(f)} /></b>
         <Spark counts={f.counts} />
-        {example(inFull ? partsOf(f) : [...partsOf(f).slice(-3, -1), causeOf(f, narrow.value ? 96 : 130)])}
+        {inFull ? <code>{exampleRows(partsOf(f))}</code> : <FittedExample fact={f} />}
         <span>{figuresOf(f)}</span>
         <time>{timeOf(f)}</time>
       </Lead>

@@ -21,6 +21,8 @@ const titles: Record<string, string> = {
   "failed error": text("the unit failed"),
 };
 
+const smallGapChars = 10;
+
 const minuteOf = (ms: number) => moment(ms).slice(0, -3).slice(-11); // This omits the year.
 const between = (from: number, to: number) => `${minuteOf(from)} – ${minuteOf(to)}`;
 
@@ -47,8 +49,11 @@ export const partsOf = ({ summary }: Fact): string[] => summary.split(" ← ");
 export function causeOf(f: Fact, max: number): string {
   const cause = partsOf(f).at(-1)!;
   const chars = [...(cause.length > max ? cause.replace(/^[\w.$]+(Exception|Error): /, "") : cause)];
-  if (chars.length > max) chars.splice(max / 3, chars.length - max + 1, "…");
-  return chars.join("");
+  if (chars.length <= max) return chars.join("");
+  // The cuts move to the gaps between words, unless a word is very long. If only a word or two must go, they are cut from
+  // the start, because a small gap is easy to overlook and may have held a "not".
+  const start = chars.slice(0, chars.length - max > smallGapChars ? max / 3 : 0).join("").replace(/ \S{0,15}$/u, " ");
+  return `${start}…${chars.slice([...start].length - max).join("").replace(/^\S{0,15} |^./su, "")}`;
 }
 
 // For a slowdown, returns a simultaneous slowdown for another field value, such as the path of a slow customer's

@@ -6,6 +6,7 @@ import { sum, type Levels } from "../../node/histogram.ts";
 import { serviceField } from "../../node/record.ts";
 import { withoutChoice } from "../../search/chosen.ts";
 import { fieldIs, where } from "../../search/condition.ts";
+import { questionOf } from "../../search/question.ts";
 import { useCounted } from "../../state/counted.ts";
 import { examined, showChanges, shownReport } from "../../state/examined.ts";
 import { latestReport, openLines } from "../../state/findings.ts";
@@ -19,6 +20,7 @@ import { levelColour, levelName, levels } from "../bars/levels.ts";
 import { stacked } from "../bars/stack.ts";
 import { figuresOf, headlineOf, severityOf, timeOf } from "../changes/texts.ts";
 import { Button } from "../controls.tsx";
+import { Spark } from "../spark.tsx";
 import { adoptStyles } from "../styles.ts";
 import { useButtonGrid } from "../tabs/button_grid.tsx";
 import { Failure } from "../tabs/shortcoming.tsx";
@@ -35,7 +37,7 @@ export function ServicesTab(): JSX.Element {
   const volumes = useCounted(of, countServices);
   const { state, value } = volumes;
   const report = shownReport.value && latestReport.value;
-  const isExamined = examined.value === of;
+  const isExamined = examined.value !== undefined && questionOf(examined.value.search) === questionOf(of.search);
   const services = useMemo(() => (value ? rankServices(value, report, isExamined) : []), [value, report, isExamined]);
   const summary = value && joined(
     services.length > 0 ? counted(services.length, "1 service", "{n} services") : t("No lines match in this time range."),
@@ -63,6 +65,7 @@ function ServiceTable({ services }: { services: readonly Service[] }): JSX.Eleme
           <th>{t("Service")}</th>
           <th class="volume">{t("Lines over time")}</th>
           <th class="amount">{t("Lines")}</th>
+          <th class="error-trend">{t("Errors over time")}</th>
           <th class="amount">{t("Errors")}</th>
           <th class="found">{t("What changed?")}</th>
         </tr>
@@ -80,11 +83,14 @@ function showLines(service: string): void {
 function ServiceRow({ name, levels: of, lines, errors, findings, shorten }: Service & { shorten: Shortener }): JSX.Element {
   const [most, setMost] = useState(findingsMax);
   const byLevel = joined(...levels.map((level) => of[level] && `${levelName(level)} ${number(sum(of[level]))}`));
+  // The errors get a scale of their own, because they are too few to show a trend beside a busy service's other lines.
+  const errorCounts = (of.error ?? of.fatal ?? []).map((_, i) => (of.error?.[i] ?? 0) + (of.fatal?.[i] ?? 0));
   return (
     <tr onClick={(e) => (e.target as Element).closest("button:not(th *)") ?? showLines(name)}>
       <th scope="row"><Button title={name}>{name ? <Name text={name} shorten={shorten} /> : <i>{t("no service")}</i>}</Button></th>
       <td class="volume" title={byLevel}><Volume of={of} /></td>
       <td class="amount">{number(lines)}</td>
+      <td class="error-trend">{errors > 0 && <Spark counts={errorCounts} />}</td>
       <td class={errors > 0 ? "amount failing" : "amount"}>{number(errors)}</td>
       <td class="found">
         {findings.slice(0, most).map((f) => (
