@@ -47,3 +47,6 @@ export function splitAtTyped(p: URLSearchParams): { params: Params; rest: URLSea
   const params = all.filter(([name], i) => i < end && names.includes(name));
   return { params, rest: toUrlParams(all.filter((pair) => !params.includes(pair))) };
 }
+
+// Removes the parameter that names the findings on screen (see state/report_link.ts) from a link's query string.
+export const withoutReport = (link: string): string => link.replace(/&changes=[^&]*|(?<=^\?)changes=[^&]*&?/, "");

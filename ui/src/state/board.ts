@@ -1,10 +1,11 @@
 // Tracks the dashboard that is shown instead of a search. Its URL is /ui/?board=NAME, with an optional time range.
 
-import { effect, signal, type ReadonlySignal } from "@preact/signals";
+import { batch, effect, signal, type ReadonlySignal } from "@preact/signals";
 import type { Saved } from "../node/saved.ts";
 import { timeIn, withTime } from "../search/params.ts";
 import { clearNotices } from "./notices.ts";
 import { results, showAddress, stop } from "./page.ts";
+import { readReportFromAddress, writeReportToAddress } from "./report_link.ts";
 
 const inAddress = () => new URLSearchParams(location.search).get("board") ?? "";
 
@@ -31,10 +32,16 @@ export function followAddress(): void {
     void results.value; // Starting a search closes the dashboard.
     shown.value = inAddress();
   });
+  effect(() => void (shown.value || writeReportToAddress()));
 }
 
 function showBoardOrSearch(): void {
-  if (!inAddress()) return showAddress();
+  if (!inAddress()) {
+    return batch(() => {
+      readReportFromAddress();
+      showAddress();
+    });
+  }
   stop();
   clearNotices();
   editedTile.value = undefined;

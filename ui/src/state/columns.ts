@@ -13,6 +13,6 @@ export function toggleColumn(name: string): void {
   const columns = isColumn(name) ? shown.search.columns.filter((c) => c !== name) : [...shown.search.columns, name];
   editDraft({ columns });
   if (isColumn(name) && sortOf(shown.search)?.name === name) return changeSort("");
-  shown.setColumns(columns);
-  history.replaceState(history.state, "", toAddress(shown.search));
+  history.replaceState(history.state, "", toAddress({ ...shown.search, columns }));
+  shown.setColumns(columns); // This adds the findings on screen to the URL again.
 }

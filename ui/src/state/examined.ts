@@ -10,7 +10,8 @@ import type { Results } from "./results.ts";
 import { choose, settings } from "./settings.ts";
 
 const requested = signal<Results | undefined>(undefined);
-// The searches that were opened from the findings of `origin`. The findings remain visible during these searches.
+// The searches that were opened from the findings of `origin`, or from a link to them. The findings remain visible during
+// these searches.
 const opened = signal<{ origin?: Results; searches: Search[] }>({ searches: [] });
 // The latest search whose report had findings.
 export const reported = signal<Results | undefined>(undefined);
@@ -18,7 +19,8 @@ export const reported = signal<Results | undefined>(undefined);
 export const folded = signal<boolean | undefined>(undefined);
 
 const sameStart = (a: string, b: string) => a === b || Date.parse(a) === Date.parse(b);
-export const sameLines = (a: Search, b: Search): boolean => a.typed === b.typed && sameStart(a.from, b.from);
+const filtersOf = (s: Search) => JSON.stringify([s.typed, s.q, s.conditions.filter((c) => !c.off).map((c) => c.text)]);
+export const sameLines = (a: Search, b: Search): boolean => filtersOf(a) === filtersOf(b) && a.window === b.window && sameStart(a.from, b.from);
 
 export const examined = computed(() => {
   const of = results.value;
@@ -37,7 +39,7 @@ export const shownReport = computed(() => {
 });
 
 // Returns true if the search selects all lines, or all lines of a service or host, over at most one day.
-function isOverview({ search, range }: Results): boolean {
+export function isOverview({ search, range }: Results): boolean {
   const lengthOf = (r?: Range) => (r ? r.to - r.from : NaN);
   const length = lengthOf(rangeAt(search, Date.now())) || lengthOf(range.value);
   const isBroad = /^(where=(topic|service|service_name|app|namespace|host)%(3D|7E)[^&]*&)*audit=no$/.test(questionOf(search));

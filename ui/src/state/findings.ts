@@ -11,8 +11,8 @@ import { fixed } from "../search/range.ts";
 import type { Search } from "../search/search.ts";
 import { textOf, type Term } from "../search/terms.ts";
 import { keepExamining, reported, shownReport } from "./examined.ts";
-import { go } from "./page.ts";
-import { alreadyParsed } from "./parsing.ts";
+import { go, results } from "./page.ts";
+import { alreadyParsed, parse } from "./parsing.ts";
 import { rememberPattern } from "./pattern_names.ts";
 import type { Results } from "./results.ts";
 
@@ -25,10 +25,13 @@ export function precedingServices(): string[] {
   return (shownReport.value && latestReport.value)?.findings.flatMap((f) => f.justBefore.map((e) => e.service)) ?? [];
 }
 
-// Waits until the search's lines have arrived, and then requests the report.
+// Waits until the lines on screen have arrived, and then requests the report.
 export async function findChanges(of: Results, stale: AbortSignal): Promise<Counted<Report>> {
-  await until(() => !["searching", "connecting"].includes(of.phase.value), stale);
+  await until(() => [of, results.value].every(({ phase }) => !["searching", "connecting"].includes(phase.value)), stale);
   if (["failed", "stopped"].includes(of.phase.value)) return { state: "refused" }; // The search shows the error.
+  // A search from a link has not been run or parsed. If its time range is relative, it equals that of the lines on screen.
+  if (!stale.aborted) of.range.value ??= results.value.range.value;
+  await parse(of.search, stale);
   const { compare } = of.search.view;
   const against = compare.endsWith("d") ? compare : "before";
   const answer = await askCounted(ask("changes", of.search, { ...fixed(of.search, of.covered()), ...disksOnly, against }), readReport, stale);

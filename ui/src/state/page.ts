@@ -5,6 +5,7 @@ import { missingAccess } from "../node/ask.ts";
 import { said } from "../node/said.ts";
 import { chipsOf, isWord, typedChip, withChips, type Chip } from "../search/chips.ts";
 import { asTerm, same, withCondition, type Condition } from "../search/condition.ts";
+import { withoutReport } from "../search/params.ts";
 import { asksForAll, emptySearch, fromAddress, toAddress, translated, type Search } from "../search/search.ts";
 import { sortOf, withSort } from "../search/sort.ts";
 import { nothingTyped, type Mark, type ParsedSearch } from "../search/terms.ts";
@@ -46,7 +47,7 @@ export function editDraft(part: Partial<Search>): void {
 export function go(next: Search, start: Start = {}): void {
   withParsed(understood(next), (s, parsed) => {
     const address = toAddress(s);
-    if (address !== location.search) history.pushState(null, "", address);
+    if (address !== withoutReport(location.search)) history.pushState(null, "", address);
     remember(s);
     open(s, parsed, start);
   });

@@ -32,7 +32,8 @@ export async function newVersions(s: Search, known: readonly string[], range: Ra
   const over = AbortSignal.any([stale, AbortSignal.timeout(patienceMs)]);
   const times = { ...fixed(emptySearch, range), ...disksOnly };
   for (const name of known) versionFields.add(name);
-  if (versionFields.size === 0 && !asksForAll(s)) {
+  // The service that preceded a finding may keep its version in a field that the matching lines do not have.
+  if ((versionFields.size === 0 || precedingServices().length > 0) && !asksForAll(s)) {
     const { value } = await askCounted(ask("fields", emptySearch, { ...times, limit: "1" }), readSample, over);
     for (const { name } of value?.fields ?? []) if (isVersion(name)) versionFields.add(name);
   }

@@ -177,6 +177,55 @@ for (const width of [1366, 390]) {
   });
 }
 
+for (const width of [1366, 1120, 900, 730, 390]) {
+  test(`changes: a card shows the beginning and the end of a long cause, cut between words, at ${width} px`, async () => {
+    const summary = `Quote failed ← Database ${"connections exhausted ".repeat(9)}after 2000ms`;
+    const w = await openWith({ ...quiet, findings: ["a", "b", "c"].map((name) => ({ ...finding(name), summary })) }, width);
+    for (const words of ["Database", "after 2000ms"]) assert.ok(await isReadable(w, words), words);
+    await w.text("#changes code > :last-child", /^Database( connections| exhausted)* …(connections |exhausted )*after 2000ms$/);
+    await w.close();
+  });
+}
+
+test("changes: a window of 900 px shows the whole title, figures and preceding event of each card, without moving the lines", async () => {
+  const event = { service: "checkout", name: "version", value: "2.14.0", at: from };
+  const slow = { ...finding("checkout"), kind: "slower", title: "slower for customer=harbor-hotels", slower: { field: "took", percentile: 95, seconds: 9, usual_seconds: 1 } };
+  const w = await openWith({ ...quiet, findings: [{ ...finding("postgres"), just_before: [event] }, slow], new_errors: [finding("mail"), finding("post")] }, 900);
+  for (const words of ["58 lines, usually 0", "checkout version=2.14.0", "customer=harbor-hotels", "usually 1 s", "mail:"]) assert.ok(await isReadable(w, words), words);
+  assert.equal(await w.page.locator("#changes").evaluate((cards) => cards.scrollHeight - cards.clientHeight), 0);
+  await w.close();
+});
+
+test("changes: a link's findings are requested again with the recipient's token, for the search that the sender examined", async () => {
+  mock.holds(...sample);
+  for (const name of ["ann", "bob"]) mock.tokens.add(`oklog_${name}`, { name, may: "read" });
+  const asked: string[] = [];
+  mock.changes = (p, res) => {
+    asked.push(`${p.get("q")} ${p.get("against")}`);
+    json(res, asked.length === 1 ? five : { ...quiet, findings: [finding("b")] });
+  };
+  const signIn = async (link: string, name: string) => {
+    const w = await Watched.open(browser, link);
+    await w.page.getByLabel("Token").fill(`oklog_${name}`);
+    await w.page.keyboard.press("Enter");
+    await w.text("#count", /^1 line$/);
+    return w;
+  };
+  const sender = await signIn(`${home}?typed=card&compare=1d`, "ann");
+  await sender.view("What changed?");
+  await sender.page.getByRole("button", { name: "a: a new error" }).click();
+  await sender.page.waitForURL(/declined.*changes=/);
+  const recipient = await signIn(sender.page.url(), "bob");
+  assert.doesNotMatch(await recipient.text("#changes", /b: a new error/), /a: a new error/);
+  assert.deepEqual(asked, ["card 1d", "card 1d"]);
+  await recipient.text('#changes [aria-current="true"]', /^b: a new error/);
+  const entries = await recipient.page.evaluate(() => history.length);
+  await recipient.page.locator("#q").press("Enter");
+  await recipient.page.waitForURL(sender.page.url());
+  assert.equal(await recipient.page.evaluate(() => history.length), entries, "repeating a search adds nothing to the history");
+  for (const w of [sender, recipient]) await w.close(/status of 401/);
+});
+
 test("changes: Details shows the findings side by side, with aligned labels", async () => {
   const event = { service: "a", name: "version", value: "2", at: from };
   const w = await openWith({ ...five, findings: five.findings.map((f) => ({ ...f, just_before: [event], shared: [event] })) });
@@ -263,5 +312,16 @@ test("changes: the Services tab shows two findings about a service, and the othe
   await w.page.getByRole("button", { name: "Services" }).click();
   await w.page.locator("#services").getByRole("button", { name: "and 3 more" }).click();
   await w.text("#services tbody tr:last-child", /^web11(a new error.*?){5}/);
+  await w.close();
+});
+
+test("changes: the Services tab shows the trend of a busy service's errors on a scale of their own", async () => {
+  const w = await openWith(quiet);
+  const values = { "web,info": [90_000, 90_000, 90_000], "web,error": [10, 0, 30], "web,fatal": [0, 0, 10] };
+  mock.histogram = (_p, res) => json(res, { from_ms: Date.parse(from), width_ms: 1_200_000, total: 1, counts: [1, 1, 1], by: { values, none: [0, 0, 0] } });
+  await w.page.getByRole("button", { name: "Services" }).click();
+  const bars = w.page.locator("#services .error-trend path");
+  assert.deepEqual((await bars.getAttribute("d"))!.match(/(?<=v-)[\d.]+/g), ["4", "16"]);
+  assert.ok((await bars.boundingBox())!.height >= 20);
   await w.close();
 });

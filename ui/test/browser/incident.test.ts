@@ -187,16 +187,50 @@ test("incident: a deployment stays marked if none of its lines match, and under 
   await w.close();
 });
 
+test("incident: a link to a search, a finding or a line shows the findings and the deployment that its sender saw", options, async () => {
+  const w = await open();
+  await w.text("#changes", /Preceded by:/);
+  assert.doesNotMatch(w.page.url(), /changes=/);
+  const titles = async (viewer: Watched) => (await viewer.page.locator("#changes .gist b").allTextContents()).sort();
+  const findings = await titles(w);
+  const showsEvidence = async (link: string) => {
+    const recipient = await open(new URL(link).search);
+    await recipient.text("#changes", /a new error/);
+    assert.deepEqual(await titles(recipient), findings);
+    await recipient.text(".version-marks", /^booking 3\.8\.0$/);
+    return recipient;
+  };
+  await w.ask("status>=500");
+  await w.page.waitForURL(/status.*changes=/);
+  const recipient = await showsEvidence(w.page.url());
+  await recipient.page.getByRole("button", { name: "gateway: a new error" }).click();
+  await recipient.page.waitForURL(/_pattern.*changes=/);
+  assert.match(new URL(recipient.page.url()).searchParams.get("changes")!, /from=\d{4}-.*&to=\d{4}-/, "a finding's link does not move with time");
+  await (await showsEvidence(recipient.page.url())).close();
+  await recipient.page.goBack();
+  await recipient.page.waitForURL(w.page.url());
+  await recipient.view("What changed?");
+  await recipient.page.waitForURL((url) => !url.searchParams.has("changes"));
+  await recipient.close();
+
+  await w.page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+  await w.page.locator(".row .time").last().click();
+  await w.page.getByRole("button", { name: "Copy link" }).click();
+  await w.text("#line", /Copied/);
+  await (await showsEvidence(await w.page.evaluate(() => navigator.clipboard.readText()))).close();
+  await w.close();
+});
+
 test("incident: the Services tab lists the failing services first, and leads to a service's lines and findings", options, async () => {
   const w = await open();
   await w.page.locator("#tabs").getByRole("button", { name: "Services" }).click();
   await w.text("#services tbody", /^booking.*a new error.*slower.*gateway.*a new error.*catalog[\d,]+0$/);
   const gateway = w.page.locator("#services tbody tr").nth(1);
   assert.equal(await gateway.locator(".failing").textContent(), String(incident.exceptions.length));
-  assert.deepEqual(await gateway.locator("path").evaluateAll((all) => all.map((e) => e.getAttribute("fill"))), ["var(--level-info)", "var(--level-error)"]);
+  assert.deepEqual(await gateway.locator(".volume path").evaluateAll((all) => all.map((e) => e.getAttribute("fill"))), ["var(--level-info)", "var(--level-error)"]);
   await w.text(".version-marks", /booking/);
   await take(w.page, "services");
-  await gateway.locator("svg").click();
+  await gateway.locator(".volume svg").click();
   await w.text("#list", /served/);
   assert.equal(await w.page.locator("#q").inputValue(), "service_name=gateway");
   await w.page.goto(`${nodes[0]!.page}?typed=service_name%3Dbooking&tab=services`);

@@ -5,8 +5,10 @@ import { useEffect } from "preact/hooks";
 import type { Histogram } from "../../node/histogram.ts";
 import { isVersion } from "../../node/record.ts";
 import { moment } from "../../search/clock.ts";
+import { asksForAll } from "../../search/search.ts";
 import { useCounted, type Counter } from "../../state/counted.ts";
 import { fields, summarise, summarised } from "../../state/fields.ts";
+import { precedingServices } from "../../state/findings.ts";
 import { results } from "../../state/page.ts";
 import { newVersions, type Version } from "../../state/versions.ts";
 import { LineText } from "../../text/line_view.tsx";
@@ -28,5 +30,6 @@ export function Versions({ h }: { h: Histogram }): JSX.Element {
       </li>
     );
   };
-  return <ul class="version-marks">{useCounted(of, summarised.value === of ? counter : undefined, [known.join()]).value?.map(mark)}</ul>;
+  const preceding = asksForAll(of.search) ? "" : precedingServices().join(); // A link's findings arrive after its histogram.
+  return <ul class="version-marks">{useCounted(of, summarised.value === of ? counter : undefined, [known.join(), preceding]).value?.map(mark)}</ul>;
 }

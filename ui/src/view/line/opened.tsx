@@ -9,6 +9,7 @@ import { withSort } from "../../search/sort.ts";
 import type { Line } from "../../state/lines.ts";
 import { results } from "../../state/page.ts";
 import { searchAround } from "../../state/reading.ts";
+import { reportSuffix } from "../../state/report_link.ts";
 import { fieldsOf } from "../../text/fields.ts";
 import { cut, LineText } from "../../text/line_view.tsx";
 import { stackOf } from "../../text/stack.ts";
@@ -57,7 +58,8 @@ export function Opened({ line }: { line: Line }): JSX.Element {
 function linkTo(line: Line): string {
   const shown = results.value;
   const here = shown.lines.all.includes(line) ? withFixedTimes(shown.search, shown.covered()) : searchAround(line, "source");
-  return new URL(toAddress({ ...withSort(here, ""), line: line.ulid }), location.href).href;
+  const linked = { ...withSort(here, ""), line: line.ulid };
+  return new URL(toAddress(linked) + reportSuffix(linked), location.href).href;
 }
 
 // Keyboard users can scroll only a box that can receive the focus.
