@@ -2,7 +2,8 @@
 
 import type { Params } from "./terms.ts";
 
-const names = ["q", "and", "not", "where", "regex", "i", "invert", "search", "case"];
+// A node translates typed text into these parameters. `pattern1` holds a condition on `_pattern`.
+const names = ["q", "and", "not", "where", "pattern1", "regex", "i", "invert", "search", "case"];
 
 export const isOn = (p: URLSearchParams, name: string): boolean => p.has(name) && !/^(false|0|no)$/i.test(p.get(name)!);
 

@@ -206,7 +206,9 @@ test("incident: a link to a search, a finding or a line shows the findings and t
   await recipient.page.getByRole("button", { name: "gateway: a new error" }).click();
   await recipient.page.waitForURL(/_pattern.*changes=/);
   assert.match(new URL(recipient.page.url()).searchParams.get("changes")!, /from=\d{4}-.*&to=\d{4}-/, "a finding's link does not move with time");
-  await (await showsEvidence(recipient.page.url())).close();
+  const third = await showsEvidence(recipient.page.url());
+  assert.equal(await third.page.locator("#q").inputValue(), await recipient.page.locator("#q").inputValue());
+  await third.close();
   await recipient.page.goBack();
   await recipient.page.waitForURL(w.page.url());
   await recipient.view("What changed?");
