@@ -19,15 +19,18 @@ constexpr duration fetch_pause_max = std::chrono::minutes(10);
 constexpr duration fetch_patience = std::chrono::seconds(20);
 constexpr duration request_patience = std::chrono::seconds(5);
 
-// The HTTP client's errors name an output's setting, so replace it with the equivalent flag.
-std::string with_oidc_flag(std::string why) {
+}  // namespace
+
+std::string with_oidc_flag(std::string message) {
   constexpr std::string_view setting = "ca.file";
-  const std::size_t at = why.find(setting);
-  if (at != why.npos) why.replace(at, setting.size(), "-oidc.ca");
-  return why;
+  const std::size_t at = message.find(setting);
+  if (at != message.npos) message.replace(at, setting.size(), "-oidc.ca");
+  return message;
 }
 
-}  // namespace
+std::string discovery_url(std::string_view issuer) {
+  return std::string(trim_right(issuer, "/")) + "/.well-known/openid-configuration";
+}
 
 result<std::string> address_of_keys(std::string_view discovery, const std::string& issuer) {
   const json said = parse_json(discovery);
@@ -106,8 +109,7 @@ env::awaitable<result<std::string>> issuer_keys::get(std::string url) {
 }
 
 env::awaitable<result<>> issuer_keys::fetch() {
-  const std::string first =
-      std::string(trim_right(issuer_, "/")) + "/.well-known/openid-configuration";
+  const std::string first = discovery_url(issuer_);
   CO_TRY_LET(const std::string discovery, co_await get(first));
   CO_TRY_LET(const std::string url, address_of_keys(discovery, issuer_));
   CO_TRY_LET(std::string jwks, co_await get(url));

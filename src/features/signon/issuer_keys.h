@@ -15,6 +15,12 @@ namespace oklog::signon {
 // Returns true if responses from the URL cannot be altered in transit (HTTPS or loopback).
 bool is_safe_source(std::string_view url);
 
+// The HTTP client's errors name an output's setting, so this replaces it with the equivalent flag.
+std::string with_oidc_flag(std::string message);
+
+// Returns the URL of the issuer's OpenID configuration.
+std::string discovery_url(std::string_view issuer);
+
 // Returns the URL of the key set that the issuer's OpenID configuration names. Fails with
 // errc::invalid if the configuration belongs to another issuer, or if the URL is not safe.
 result<std::string> address_of_keys(std::string_view discovery, const std::string& issuer);
