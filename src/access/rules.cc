@@ -7,6 +7,7 @@
 
 #include "access/access_line.h"
 #include "oklog/access/digest.h"
+#include "oklog/access/group_digest.h"
 #include "oklog/access/page_session.h"
 #include "oklog/access/token.h"
 #include "oklog/base/ascii.h"
@@ -80,7 +81,9 @@ std::optional<principal> of_person(const std::vector<access_line>& lines, Predic
 principal_ptr by_groups(const std::vector<access_line>& lines, const attempt& a, wall_time now) {
   if (a.signed_on == nullptr) return nullptr;
   const std::set<std::string_view> groups(a.signed_on->groups.begin(), a.signed_on->groups.end());
-  const auto theirs = [&groups](const access_line& line) { return groups.contains(line.group); };
+  const auto theirs = [&groups](const access_line& line) {
+    return groups.contains(line.group) || groups.contains(group_digest(line.group));
+  };
   auto who = of_person(lines, theirs, a.needs, now);
   if (!who) return nullptr;
   who->name = a.signed_on->name;

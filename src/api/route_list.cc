@@ -346,6 +346,18 @@ constexpr route_entry for_page[] = {
     {get, "/-/login", watch, every_node, "", "Returns the client's name and permissions."},
     {post, "/-/login", watch, every_node, "", "Exchanges a token for a session cookie."},
     {post, "/-/logout", open, every_node, "", "Deletes the session cookie."},
+    {get, "/-/signin", open, stores, "to moved unchecked",
+     "Begins a single sign-on by redirecting to the identity provider. `to` is the query and "
+     "fragment of the web UI's address to return to."},
+    {get, "/-/signin/callback", open, stores, "code state iss error error_description",
+     "Finishes a single sign-on. Register this address with the identity provider."},
+    {post, "/-/signin/renew", open, stores, "",
+     "Renews a single sign-on session with the identity provider if it is about to expire."},
+    {post, "/-/signin/end", open, stores, "",
+     "Ends a single sign-on session, and revokes its refresh token."},
+    {get, "/-/signin/settings", open, every_node, "",
+     "Returns the issuer, client ID and scopes for `oklog login`, and whether the web UI signs "
+     "users in."},
 };
 
 constexpr std::string_view ingest_part_parameters =

@@ -8,6 +8,7 @@
 #include "http/strict_head.h"
 #include "oklog/base/error_cause.h"
 #include "oklog/base/size_text.h"
+#include "oklog/http/csrf_header.h"
 #include "oklog/http/refusals.h"
 #include "oklog/http/url.h"
 
@@ -96,9 +97,8 @@ std::optional<refusal> admission::admit(request& req, const router::match& match
   // name that is known to be ours, which prevents DNS rebinding.
   const bool by_page = !is_reading(match.found->needs) && req.header("Origin");
   const bool saves = match.found->needs == scope::save;  // A session cookie is enough for this.
-  if (by_page && !saves && state_.keeper != nullptr && !req.header("Authorization")) {
-    return page_needs_token;
-  }
+  const bool has_credential = req.header("Authorization") || req.header(csrf_header);
+  if (by_page && !saves && state_.keeper != nullptr && !has_credential) return page_needs_token;
   if (by_page && state_.keeper == nullptr && !is_sure_name(req.host, limits_)) {
     return page_needs_known_host;
   }

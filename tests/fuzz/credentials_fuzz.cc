@@ -1,5 +1,5 @@
-// Fuzzes single sign-on tokens, an issuer's configuration and key set, and the responses that carry
-// an IAM role's keys. The first byte selects the parser.
+// Fuzzes single sign-on tokens, an issuer's configuration, key set and OAuth responses, sign-in
+// cookies, and the responses that carry an IAM role's keys. The first byte selects the parser.
 #include <openssl/ec.h>
 #include <openssl/evp.h>
 
@@ -9,7 +9,9 @@
 
 #include "features/bucket/s3/pod_role.h"
 #include "features/signon/issuer_keys.h"
+#include "features/signon/node/cookie_jar.h"
 #include "features/signon/node/signed_token.h"
+#include "features/signon/provider.h"
 #include "oklog/base/assert.h"
 #include "oklog/base/base64.h"
 #include "oklog/base/json.h"
@@ -71,8 +73,11 @@ class test_issuer {
 };
 
 bool admits(std::string_view token, const signon::key_set& keys) {
-  const node::oidc_options expected{"https://id.example", "oklog, logs", "realm.roles", ""};
+  const node::oidc_options expected{
+      "https://id.example", "oklog, logs", "realm.roles", "", "oklog", "", "", ""};
   const auto verdict = signon::check_token(token, keys, expected, now);
+  const auto user = signon::check_id_token(token, keys, expected, {"nonce", ""}, now);
+  ASSERT(!user || verdict.index() == 0, "a sign-in accepts only tokens that a request could use");
   const auto* const who = std::get_if<access::person>(&verdict);
   if (who == nullptr) return false;
   const auto is_control = [](unsigned char c) { return c < ' ' || c == 0x7f; };
@@ -103,7 +108,29 @@ void check_key_set(std::string_view text) {
   if (const auto keys = signon::key_set::parse(text)) admits(token, *keys);
 }
 
+void check_oauth_response(std::string_view body) {
+  for (const unsigned status : {200U, 400U}) {
+    const auto response = signon::parse_oauth_response(status, body, {{"code", "hush-hush"}});
+    if (response) continue;
+    const std::string& message = response.error().message;
+    ASSERT(message.find("hush-hush") == message.npos, "the error does not contain the code");
+    ASSERT(message.find('\n') == message.npos && !hides_controls(message), "it is a single line");
+  }
+}
+
+void check_cookies(std::string_view header) {
+  const std::vector<access::bytes32> keys(2);
+  const signon::cookie_jar jar(keys, "client", false);
+  http::request r;
+  r.headers.push_back({"Cookie", std::string(header)});
+  ASSERT(!jar.session_in(r, now), "a session cannot be forged");
+  ASSERT(!jar.attempt_in(r, "state", now), "an attempt cannot be forged");
+}
+
 void check_discovery(std::string_view text) {
+  if (const auto endpoints = signon::parse_endpoints(text, "https://id.example")) {
+    ASSERT(endpoints->token.starts_with("https://"), "tokens are requested over HTTPS");
+  }
   const auto url = signon::address_of_keys(text, "https://id.example");
   if (url) {
     ASSERT(url->starts_with("https://"), "the keys of an HTTPS issuer are fetched over HTTPS");
@@ -137,6 +164,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view text(reinterpret_cast<const char*>(data) + 1, size - 1);
   if (data[0] == 't') check_signed_claims(text);
   if (data[0] == 'd') check_discovery(text);
+  if (data[0] == 'o') check_oauth_response(text);
+  if (data[0] == 's') check_cookies(text);
   if (data[0] == 'k') check_key_set(text);
   if (data[0] == 'c' || data[0] == 'w') check_role_response(text, data[0] == 'w');
   return 0;

@@ -188,7 +188,7 @@ constexpr command_guide command_guides[] = {
                 {"RECEIVE", "ingest.syslog ingest.otlp ingest.fluent mask strip-color"},
                 {"STORE", "store.path ingest.path store.segment-retain bucket bucket.keep"},
                 {"NETWORK AND CLUSTER", "listen api peer site cluster.keyring"},
-                {"ACCESS CONTROL", "access oidc.issuer oidc.audience"}}},
+                {"ACCESS CONTROL", "access oidc.issuer oidc.client-id"}}},
     {.verb = "ingest",
      .examples = R"(
   oklog ingest -peer store-1 -peer store-2  # run an ingester and join a cluster

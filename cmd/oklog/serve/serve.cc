@@ -243,7 +243,7 @@ void declare_store(serve_flags& s) {
   s.bucket.declare(s.f, s.config.st.bucket);
   s.f.add("ui.url", s.config.page_url,
           "public URL of the web UI, such as https://logs.example.com, used for links in alerts "
-          "(default: this node's own address)");
+          "and for single sign-on (default: this node's own address)");
   s.f.add("ui.local", s.ui_local, "accepted only for compatibility; has no effect");
 }
 

@@ -53,7 +53,8 @@ bool is_outage(unsigned status) {
 
 duration seconds_in(const json& object, std::string_view name, double fallback) {
   const double given = number_in(object, name);
-  return std::chrono::seconds(static_cast<int>(std::clamp(given > 0 ? given : fallback, 1., 3600.)));
+  return std::chrono::seconds(
+      static_cast<int>(std::clamp(given > 0 ? given : fallback, 1., 3600.)));
 }
 
 }  // namespace
@@ -113,7 +114,9 @@ provider::provider(env::environment env, provider_options options)
 
 env::awaitable<oauth_result<output::external_response>> provider::send(
     http::client_request request) {
-  request.headers.push_back({"Accept", "application/json"});
+  if (!http::find(request.headers, "Accept")) {
+    request.headers.push_back({"Accept", "application/json"});
+  }
   auto sending = client_.send(std::move(request));
   auto response =
       co_await env::with_timeout(env_.loop, provider_patience, "the provider", std::move(sending));
@@ -144,6 +147,14 @@ env::awaitable<oauth_result<provider_endpoints>> provider::discover() {
 env::awaitable<oauth_result<provider_endpoints>> provider::endpoints() {
   if (endpoints_) co_return *endpoints_;
   co_return co_await discover();
+}
+
+env::awaitable<bool> provider::rejects(std::string authorization_url) {
+  http::client_request request;
+  request.url = std::move(authorization_url);
+  request.headers.push_back({"Accept", "text/html"});
+  const auto response = co_await send(std::move(request));
+  co_return response && response->status == 400;
 }
 
 env::awaitable<oauth_result<json>> provider::post(std::string url, oauth_form form) {
@@ -197,9 +208,10 @@ env::awaitable<oauth_result<device_grant>> provider::authorize_device(std::strin
   }
   more.push_back({"scope", std::move(scopes)});
   CO_TRY_LET(const json body, co_await post(known.device_authorization, std::move(more)));
-  device_grant grant{text_in(body, "device_code"),        text_in(body, "user_code"),
-                     text_in(body, "verification_uri"),   text_in(body, "verification_uri_complete"),
-                     seconds_in(body, "expires_in", 600), seconds_in(body, "interval", 5)};
+  device_grant grant{
+      text_in(body, "device_code"),        text_in(body, "user_code"),
+      text_in(body, "verification_uri"),   text_in(body, "verification_uri_complete"),
+      seconds_in(body, "expires_in", 600), seconds_in(body, "interval", 5)};
   // Google uses a name from a draft of the specification.
   if (grant.verification_uri.empty()) grant.verification_uri = text_in(body, "verification_url");
   if (grant.device_code.empty() || grant.user_code.empty() || grant.verification_uri.empty()) {

@@ -85,6 +85,9 @@ class provider {
 
   // Fetches the endpoints, even if they are already known.
   env::awaitable<oauth_result<provider_endpoints>> discover();
+  env::awaitable<oauth_result<provider_endpoints>> endpoints();
+  // Returns true if the provider responds to this authorization request with status 400.
+  env::awaitable<bool> rejects(std::string authorization_url);
   // Sends a grant to the token endpoint. The client's credentials are added to the form.
   env::awaitable<oauth_result<token_response>> request_tokens(oauth_form form);
   env::awaitable<oauth_result<token_response>> renew(std::string refresh_token);
@@ -94,7 +97,6 @@ class provider {
   env::awaitable<oauth_result<bool>> revoke(std::string refresh_token);
 
  private:
-  env::awaitable<oauth_result<provider_endpoints>> endpoints();
   env::awaitable<oauth_result<output::external_response>> send(http::client_request request);
   env::awaitable<oauth_result<json>> post(std::string url, oauth_form form);
 

@@ -7,6 +7,7 @@
 #include "node/access/refusals.h"
 #include "node/notices.h"
 #include "oklog/access/token.h"
+#include "oklog/http/csrf_header.h"
 
 namespace oklog::node {
 namespace {
@@ -302,6 +303,30 @@ std::optional<refusal> authorizer::admit(http::request& r, const http::route& to
   return no;
 }
 
+std::optional<refusal> authorizer::admit_signed_in(http::request& r, const http::route& to,
+                                                   const sign_on::verdict& user) {
+  const auto* person = std::get_if<access::person>(&user);
+  if (person == nullptr) return std::get<refusal>(user);  // Expiry is routine, so it is not logged.
+  const auto deny = [&](const refusal& reason) {
+    return refuse(reason, ip_of(r), purpose(to.needs), person->name);
+  };
+  // Browsers send no Origin with a GET. The HTTP server has already compared it with the Host.
+  const bool only_gets = r.method == http::method::get || r.method == http::method::head;
+  const bool from_web_ui = r.header(http::csrf_header) && (only_gets || r.header("Origin"));
+  if ((changes(to.needs) || to.needs == scope::save) && !from_web_ui) {
+    return deny(denied::page_needs_header);
+  }
+  const auto found = file_->rules().who({.needs = to.needs, .signed_on = person}, env_.clock.now());
+  const auto* who = std::get_if<principal_ptr>(&found);
+  if (who == nullptr) return deny(refusal_for_groups(*person));
+  // An `open` line never authorizes a browser to make changes.
+  if (!(*who)->may(to.needs) || (changes(to.needs) && !(*who)->by_token())) {
+    return deny(refusal_for(to.needs));
+  }
+  r.who = *who;
+  return std::nullopt;
+}
+
 std::optional<refusal> authorizer::authorize(http::request& r, const http::route& to) {
   bool skewed = false;
   if (const auto proof = r.header(access::proof_header)) {
@@ -318,6 +343,10 @@ std::optional<refusal> authorizer::authorize(http::request& r, const http::route
       r.who = reader;
       return std::nullopt;
     }
+  }
+  if (sign_on_ != nullptr && to.needs != scope::internal && !r.header("Authorization") &&
+      !r.header("X-ID-Token")) {
+    if (const auto user = sign_on_->resume(r)) return admit_signed_in(r, to, *user);
   }
   const client_addresses::place from = addresses_->of(r);
   const std::string token = token_in(r);

@@ -10,12 +10,20 @@ namespace {
 constexpr std::string_view plain_cookie = "oklog";
 constexpr std::string_view tls_cookie = "__Host-oklog";  // Only this host can set the cookie.
 
-std::string describe(const access::principal& g, bool guarded) {
+// Returns true if the client was identified by the cookie of a sign-in with single sign-on.
+bool has_renewable_session(const http::request& r) {
+  return r.who->by == access::proof_kind::sign_on && !r.header("Authorization") &&
+         !r.header("X-ID-Token");
+}
+
+std::string describe(const http::request& r, bool guarded) {
+  const access::principal& g = *r.who;
   ordered_json j;
   j["name"] = g.name;
   j["may"] = std::string(access::name(g.role));
   j["topics"] = g.topics.every() ? ordered_json("*") : ordered_json(g.topics.names());
   j["needs_token"] = guarded;
+  if (has_renewable_session(r)) j["session"] = true;
   return j.dump() + "\n";
 }
 
@@ -25,15 +33,16 @@ env::awaitable<result<>> say(http::responder& out, std::string text) {
 
 env::awaitable<result<>> log_in(authorizer& auth, const http::request& r, http::responder& out) {
   // Clients that are admitted by address or by the `open` line do not need a session.
-  if (auth.guards() && r.who->by_token()) {
+  // A cookie is never exchanged for another one, which would survive signing out.
+  if (auth.guards() && r.who->by_token() && !has_renewable_session(r)) {
     out.set("Set-Cookie",
             leave_page_cookie(auth.begin_page(*r.who), auth.page_age(*r.who), auth.came_by_tls(r)));
   }
-  return say(out, describe(*r.who, auth.guards()));
+  return say(out, describe(r, auth.guards()));
 }
 
 env::awaitable<result<>> tell(authorizer& auth, const http::request& r, http::responder& out) {
-  return say(out, describe(*r.who, auth.guards()));
+  return say(out, describe(r, auth.guards()));
 }
 
 env::awaitable<result<>> log_out(authorizer& auth, const http::request& r, http::responder& out) {

@@ -93,12 +93,20 @@ inline constexpr http::refusal needs_fewer_groups{
     "the issuer omitted the groups from your token because you belong to too many. Configure it to "
     "include only the groups that are assigned to this application",
     "needs_fewer_groups"};
+inline constexpr http::refusal session_expired{
+    401, "your session must be renewed. Open the web UI, and then try again", "session_expired"};
+inline constexpr http::refusal session_ended{401, "your session has ended. Sign in again",
+                                             "session_ended"};
+inline constexpr http::refusal page_needs_header{
+    403, "a change that is made with a session cookie needs the Origin and X-Oklog-Csrf headers",
+    "page_needs_header"};
 
 inline constexpr std::array all{
-    token_missing,    token_unknown,   token_malformed, token_expired,         too_many_attempts,
-    needs_watch,      needs_read,      needs_write,     needs_admin,           nodes_only,
-    page_needs_token, clock_skew,      body_not_signed, page_needs_known_host, needs_alert,
-    no_sign_on,       token_too_long,  token_algorithm, token_issuer,          token_audience,
-    token_early,      token_signature, needs_group,     needs_groups_claim,    needs_fewer_groups};
+    token_missing,    token_unknown,   token_malformed,  token_expired,         too_many_attempts,
+    needs_watch,      needs_read,      needs_write,      needs_admin,           nodes_only,
+    page_needs_token, clock_skew,      body_not_signed,  page_needs_known_host, needs_alert,
+    no_sign_on,       token_too_long,  token_algorithm,  token_issuer,          token_audience,
+    token_early,      token_signature, needs_group,      needs_groups_claim,    needs_fewer_groups,
+    session_expired,  session_ended,   page_needs_header};
 
 }  // namespace oklog::node::denied

@@ -497,6 +497,9 @@ export const saidZh: Record<string, string> = {
   "none of the groups in your token is in the access file": "令牌中的组都不在访问文件中",
   "your token lists no groups. Configure the issuer to add them, or correct -oidc.groups-claim. The token has no claim named":
     "你的令牌未列出任何组：请让签发方添加，或更正 -oidc.groups-claim",
+  "your session must be renewed. Open the web UI, and then try again": "会话需要续期。请打开网页界面后重试",
+  "your session has ended. Sign in again": "会话已结束。请重新登录",
+  "a change that is made with a session cookie needs the Origin and X-Oklog-Csrf headers": "使用会话 Cookie 进行修改时，需要 Origin 和 X-Oklog-Csrf 请求头",
   "the issuer omitted the groups from your token because you belong to too many. Configure it to include only the groups that are assigned to this application":
     "你所在的组过多，签发方未将其写入令牌：请让其只列出分配给此应用的组",
   "the token has expired": "令牌已过期",

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <optional>
 
+#include "features/signon/cookie_cipher.h"
 #include "node/access/refusals.h"
+#include "oklog/access/digest.h"
 #include "oklog/base/base64.h"
 #include "oklog/base/json.h"
 #include "oklog/base/text.h"
@@ -73,17 +75,44 @@ std::string person_name(const json& claims) {
   return {};
 }
 
+bool is_our_audience(std::string_view audience, const node::oidc_options& expected) {
+  const auto is_listed = [audience](std::string_view ours) { return trim(ours) == audience; };
+  return !audience.empty() &&
+         (audience == expected.client_id || audience == expected.cli_client_id ||
+          std::ranges::any_of(split(expected.audience, ','), is_listed));
+}
+
 std::optional<http::refusal> check_claims(const json& claims, const node::oidc_options& expected,
                                           wall_time now) {
   if (text_in(claims, "iss") != expected.issuer) return denied::token_issuer;
-  const std::vector<std::string> audiences = list_claim(claims, "aud");
-  const auto is_named = [&audiences](std::string_view ours) {
-    return std::ranges::find(audiences, trim(ours)) != audiences.end();
-  };
-  if (std::ranges::none_of(split(expected.audience, ','), is_named)) return denied::token_audience;
+  const auto is_ours = [&](const std::string& name) { return is_our_audience(name, expected); };
+  if (std::ranges::none_of(list_claim(claims, "aud"), is_ours)) return denied::token_audience;
   if (now >= time_claim(claims, "exp")) return denied::token_expired;
   if (now + issuer_ahead_max < time_claim(claims, "nbf")) return denied::token_early;
   return std::nullopt;
+}
+
+bool is_only_for_client(const json& claims, const node::oidc_options& expected) {
+  const std::vector<std::string> audiences = list_claim(claims, "aud");
+  const auto is_ours = [&](const std::string& name) { return is_our_audience(name, expected); };
+  return std::ranges::count(audiences, expected.client_id) > 0 &&
+         std::ranges::all_of(audiences, is_ours) &&
+         (!claims.contains("azp") || text_in(claims, "azp") == expected.client_id);
+}
+
+// The provider has only just issued the token, so its `iat` claim shows the provider's time.
+sign_in_failure clock_failure(const json& claims, wall_time now) {
+  const auto seconds = (now - time_claim(claims, "iat")) / std::chrono::seconds(1);
+  return {failure_kind::outage,
+          std::string("the new ID token ") +
+              (now >= time_claim(claims, "exp") ? "has already expired" : "is not valid yet") +
+              ", and this node's clock is " + std::to_string(seconds < 0 ? -seconds : seconds) +
+              (seconds < 0 ? " seconds behind" : " seconds ahead of") + " the provider's",
+          "An administrator must synchronize both clocks, for example with NTP."};
+}
+
+sign_in_failure invalid_token(std::string_view cause, const char* remedy) {
+  return {failure_kind::refused, std::string(cause), remedy};
 }
 
 }  // namespace
@@ -105,6 +134,56 @@ node::sign_on::verdict check_token(std::string_view token, const key_set& keys,
   if (!keys.has_signed(token.substr(0, token.rfind('.')), s)) return denied::token_signature;
   return access::person{std::move(name), list_claim(claims, expected.groups_claim),
                         time_claim(claims, "exp"), state_of_groups(claims, expected.groups_claim)};
+}
+
+bool needs_other_key(std::string_view token, const key_set& keys,
+                     const node::oidc_options& expected, wall_time now) {
+  const node::sign_on::verdict found = check_token(token, keys, expected, now);
+  const auto* refusal = std::get_if<http::refusal>(&found);
+  return refusal != nullptr && refusal->code == denied::token_signature.code;
+}
+
+sign_in_result<verified_user> check_id_token(std::string_view token, const key_set& keys,
+                                             const node::oidc_options& expected,
+                                             const token_binding& binding, wall_time now) {
+  constexpr const char* check_client = "An administrator must check the client at the provider.";
+  std::string_view rest = token.substr(0, signed_token_bytes_max);
+  take_until(rest, '.');
+  const json claims = parse_json(from_base64(take_until(rest, '.')).value_or(""));
+  node::sign_on::verdict verdict = check_token(token, keys, expected, now);
+  const auto* refusal = std::get_if<http::refusal>(&verdict);
+  const std::string_view code = refusal != nullptr ? refusal->code : "";
+  const bool complete = !text_in(claims, "sub").empty() && number_in(claims, "iat") > 0 &&
+                        number_in(claims, "exp") > 0;
+  if (code == denied::token_malformed.code || (!complete && code != denied::token_too_long.code)) {
+    return invalid_token("the provider returned no ID token with the claims sub, iat and exp",
+                         check_client);
+  }
+  if (code == denied::token_expired.code || code == denied::token_early.code ||
+      now + issuer_ahead_max < time_claim(claims, "iat")) {
+    return clock_failure(claims, now);
+  }
+  if (code == denied::token_signature.code) {
+    return sign_in_failure{failure_kind::outage, std::string(refusal->sentence),
+                           "Try again in a minute, when the node has fetched the issuer's keys."};
+  }
+  if (refusal != nullptr && code != denied::token_audience.code) {
+    return invalid_token(refusal->sentence, check_client);
+  }
+  if (refusal != nullptr || !is_only_for_client(claims, expected)) {
+    return invalid_token("the ID token was issued for an audience other than -oidc.client-id",
+                         "If the provider adds further audiences, an administrator must list them "
+                         "in -oidc.audience.");
+  }
+  const bool is_first = binding.subject.empty();
+  if ((is_first || claims.contains("nonce")) && text_in(claims, "nonce") != binding.nonce) {
+    return invalid_token("the ID token's nonce belongs to another sign-in", "Sign in again.");
+  }
+  std::string subject = base64url(access::as_text(access::sha256(text_in(claims, "sub"))));
+  if (!is_first && subject != binding.subject) {
+    return invalid_token("the renewed ID token belongs to another user", "Sign in again.");
+  }
+  return verified_user{std::get<access::person>(std::move(verdict)), std::move(subject)};
 }
 
 }  // namespace oklog::signon

@@ -1,0 +1,171 @@
+#include "features/signon/node/session_issuer.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "features/signon/node/signed_token.h"
+#include "node/access/authorizer.h"
+#include "oklog/access/group_digest.h"
+
+namespace oklog::signon {
+namespace {
+
+// A session is renewed this long before its token expires, because browsers run the timers of a
+// hidden tab only once a minute.
+constexpr duration renewal_lead = std::chrono::minutes(2);
+// A browser that missed the response to a renewal can get it again for this long.
+constexpr duration renewal_remembered = std::chrono::seconds(30);
+constexpr duration renewal_patience = std::chrono::seconds(30);
+constexpr std::size_t sessions_remembered_max = 10'000;
+
+session_outcome failed_with(web_session session, sign_in_failure failure) {
+  return {std::move(session), std::move(failure)};
+}
+
+}  // namespace
+
+session_issuer::session_issuer(const node::node_core& core, issuer_keys& keys, provider& idp,
+                               std::string redirect_uri)
+    : core_(core), keys_(keys), provider_(idp), redirect_uri_(std::move(redirect_uri)) {}
+
+sign_in_result<std::vector<std::string>> session_issuer::groups_with_access(
+    const access::person& user) const {
+  std::set<std::string> digests;
+  bool may_read = false;
+  for (const std::string& group : user.groups) {
+    const access::person member{user.name, {group}, user.until};
+    const access::attempt attempt{.needs = access::scope::open, .signed_on = &member};
+    const auto found = core_.auth.rules().who(attempt, core_.env.clock.now());
+    const auto* who = std::get_if<access::principal_ptr>(&found);
+    if (who == nullptr || (*who)->grants.empty()) continue;
+    digests.insert(access::group_digest(group));
+    may_read = may_read || std::ranges::any_of((*who)->grants, [](const auto& grant) {
+                 return grant->may(access::scope::read);
+               });
+  }
+  const auto refuse = [&user](std::string_view reason, std::string remedy) {
+    return sign_in_failure{failure_kind::refused,
+                           user.name + " has no access: " + std::string(reason), std::move(remedy)};
+  };
+  if (user.claim != access::groups_claim::present) {
+    return refuse(core_.auth.refusal_for_groups(user).sentence,
+                  "Some providers include groups only for a scope that is listed in -oidc.scopes, "
+                  "or omit the claim for a user who has no groups.");
+  }
+  if (!may_read) {
+    return refuse(digests.empty() ? core_.auth.refusal_for_groups(user).sentence
+                                  : "none of your groups has permission to read logs",
+                  "Ask an administrator to add you to a group that has access, or to add a group: "
+                  "line with the read permission to the access file.");
+  }
+  if (digests.size() > session_groups_max) {
+    return refuse("more than " + std::to_string(session_groups_max) +
+                      " of your groups are in the access file",
+                  "Ask an administrator to grant the permissions through fewer groups.");
+  }
+  return std::vector<std::string>(digests.begin(), digests.end());
+}
+
+// Extends the session to the expiry of the ID token, if that token is valid.
+env::awaitable<session_outcome> session_issuer::apply(web_session session, token_response tokens) {
+  if (tokens.refresh_token.size() > refresh_token_bytes_max) {
+    core_.env.log.warn(
+        "a session cannot be renewed, because its refresh token is too long",
+        {{"bytes", tokens.refresh_token.size()}, {"limit", refresh_token_bytes_max}});
+    session.refresh_token.clear();
+  } else if (!tokens.refresh_token.empty()) {
+    session.refresh_token = std::move(tokens.refresh_token);
+  }
+  const node::oidc_options& options = core_.settings.oidc;
+  if (needs_other_key(tokens.id_token, keys_.known(), options, core_.env.clock.now())) {
+    co_await keys_.refresh();
+  }
+  const wall_time now = core_.env.clock.now();
+  const auto user = check_id_token(tokens.id_token, keys_.known(), options,
+                                   {session.nonce, session.subject}, now);
+  if (!user) co_return failed_with(std::move(session), user.error());
+  auto groups = groups_with_access(user->person);
+  if (!groups) co_return failed_with(std::move(session), groups.error());
+  session.subject = user->subject;
+  session.name = user->person.name;
+  session.groups = std::move(*groups);
+  session.until = std::min(user->person.until, session.ends);
+  session.renew_at = session.until;
+  if (!session.refresh_token.empty() && session.until < session.ends) {
+    session.renew_at -= std::min<duration>((session.until - now) / 2, renewal_lead);
+  }
+  co_return session_outcome{std::move(session), std::nullopt};
+}
+
+env::awaitable<session_outcome> session_issuer::create(sign_in_attempt attempt, std::string code) {
+  web_session session;
+  session.nonce = attempt.nonce;
+  session.ends = core_.env.clock.now() + access::page_session_age;
+  oauth_form form{{"grant_type", "authorization_code"},
+                  {"code", std::move(code)},
+                  {"redirect_uri", redirect_uri_},
+                  {"code_verifier", attempt.verifier}};
+  auto tokens = co_await provider_.request_tokens(std::move(form));
+  if (!tokens) co_return failed_with(std::move(session), explain(tokens.error(), redirect_uri_));
+  co_return co_await apply(std::move(session), std::move(*tokens));
+}
+
+env::awaitable<session_outcome> session_issuer::request_renewal(web_session session) {
+  auto tokens = co_await provider_.renew(session.refresh_token);
+  if (!tokens) {
+    sign_in_failure failure = explain(tokens.error(), redirect_uri_);
+    if (failure.kind == failure_kind::refused) failure.remedy = "Sign in again.";
+    co_return failed_with(std::move(session), std::move(failure));
+  }
+  if (!tokens->id_token.empty()) co_return co_await apply(std::move(session), std::move(*tokens));
+  // Without an ID token, the user's current groups are unknown, so the session is not extended.
+  core_.env.log.warn("a session cannot be renewed, because the provider returned no ID token",
+                     {{"person", session.name}});
+  if (!tokens->refresh_token.empty() && tokens->refresh_token.size() <= refresh_token_bytes_max) {
+    session.refresh_token = std::move(tokens->refresh_token);
+  }
+  session.renew_at = session.ends = session.until;
+  co_return session_outcome{std::move(session), std::nullopt};
+}
+
+env::awaitable<session_outcome> session_issuer::renew(web_session session) {
+  const boot_time now = core_.env.clock.boot();
+  const bool full = renewals_.size() >= sessions_remembered_max;
+  std::erase_if(renewals_, [now, full](const auto& entry) {
+    return entry.second->outcome && (full || now - entry.second->finished_at >= renewal_remembered);
+  });
+  // The key includes the expiry, because some providers never replace a refresh token.
+  const std::string key =
+      session.nonce + std::to_string(unix_ms(session.until)) + " " + session.refresh_token;
+  const auto [entry, is_first] = renewals_.try_emplace(key);
+  if (is_first) entry->second = std::make_shared<renewal>(core_.env.loop);
+  const std::shared_ptr<renewal> shared = entry->second;
+  if (is_first) {
+    shared->outcome = co_await request_renewal(session);
+    shared->finished_at = core_.env.clock.boot();
+    shared->finished.notify();
+    const bool token_unused = shared->outcome->session.refresh_token == session.refresh_token;
+    if (shared->outcome->failure && token_unused) renewals_.erase(key);
+  }
+  if (!shared->outcome) co_await shared->finished.wait_for(renewal_patience);
+  if (shared->outcome) co_return *shared->outcome;
+  const oauth_error timeout{oauth_failure::unreachable, "it did not respond in time"};
+  co_return failed_with(std::move(session), explain(timeout, redirect_uri_));
+}
+
+env::awaitable<void> session_issuer::end(web_session session) {
+  const wall_time now = core_.env.clock.now();
+  std::erase_if(ended_, [now](const auto& entry) { return now >= entry.second; });
+  if (ended_.size() >= sessions_remembered_max) ended_.erase(ended_.begin());
+  ended_[session.nonce] = session.ends;
+  if (session.refresh_token.empty()) co_return;
+  const auto revoked = co_await provider_.revoke(session.refresh_token);
+  if (revoked && *revoked) co_return;
+  const std::string reason =
+      revoked ? "the provider has no revocation endpoint" : revoked.error().message;
+  core_.env.log.warn("cannot revoke the refresh token of a session that has ended",
+                     {{"person", session.name}, {"reason", reason}});
+}
+
+}  // namespace oklog::signon
