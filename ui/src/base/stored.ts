@@ -11,7 +11,7 @@ export function stored<T>(key: string, read: (text: string) => T, write: (value:
   return value;
 }
 
-function attempt<T>(act: () => T): T | undefined {
+export function attempt<T>(act: () => T): T | undefined {
   try {
     return act();
   } catch {

@@ -5,6 +5,7 @@ import { signal, type ReadonlySignal } from "@preact/signals";
 import { sleep, until } from "../base/wait.ts";
 import { text } from "../words/words.ts";
 import { lackOf, type Lack } from "./login.ts";
+import { fetchInSession } from "./session.ts";
 
 const lacking = signal<Lack | undefined>(undefined);
 export const missingAccess: ReadonlySignal<Lack | undefined> = lacking; // The reason why requests are blocked.
@@ -25,7 +26,7 @@ export const olderNode = {
 
 // Fetches a URL, but returns an error response if the node ignored `search`, because the result would be unfiltered.
 async function fetchChecked(url: string, init: RequestInit): Promise<Response> {
-  const response = await fetch(url, init);
+  const response = await fetchInSession(url, init);
   if (response.status === 404 && url.includes("/store/sorted?")) return new Response(olderNode.sort, { status: 400 });
   const hasSearch = /\/store\/(?!search\?)\w+\?(.*&)?search=/.test(url);
   if (!response.ok || !hasSearch || response.headers.has("X-Oklog-Search")) return response;

@@ -4,6 +4,7 @@
 import { askOnce, getJson } from "./ask.ts";
 import { asText, entries, list, parseJson, part, text, time } from "./json.ts";
 import { lackOf, whoAsks } from "./login.ts";
+import { fetchInSession } from "./session.ts";
 import type { Notice } from "./said.ts";
 import { readDocumentVersion, type DocumentKind, type DocumentVersion, type Kind } from "./standing.ts";
 
@@ -84,10 +85,10 @@ export async function sendChange<K extends DocumentKind = Kind>(
   try {
     const headers = { ...how.headers, Accept: `${problemJson}, */*`, ...(token && { Authorization: `Bearer ${token}` }) };
     const signal = AbortSignal.timeout(timeoutMs);
-    const response = await fetch(url, { ...how, headers, signal, cache: "no-store" });
+    const response = await fetchInSession(url, { ...how, headers, signal, cache: "no-store" });
     if (response.ok) return { kind: "done", is: read(parseJson(await response.text())) };
     if (token !== undefined && (await lackOf(response))) return { kind: "token", shown: token !== "" };
-    // A session cookie is always read-only, so writes need a token. A 403 with a problem+json body rejects the
+    // The cookie for a token is read-only, so writes need a token. A 403 with a problem+json body rejects the
     // document itself, not the credentials.
     const forbidden = response.status === 403 && response.headers.get("Content-Type") !== problemJson;
     if (forbidden && token === "" && (await whoAsks())) return { kind: "token", shown: false };

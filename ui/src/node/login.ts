@@ -2,11 +2,13 @@
 // never saves the token and cannot read the cookie.
 
 import { list, part, text, texts } from "./json.ts";
+import { fetchInSession } from "./session.ts";
 
 export interface Guest {
   name: string; // The name of the access file entry or of the user.
   may: string; // watch, read, alert, admin
   topics: readonly string[] | "*";
+  session?: true; // Set if the user signed in with single sign-on, rather than with a token or through a proxy.
 }
 
 export type Lack = "token" | "right"; // Either the user has no valid "token", or the token lacks a permission ("right").
@@ -34,7 +36,7 @@ export async function refusalCode(response: Response): Promise<string> {
 // Returns the current user, or undefined if the node requires no token or the user is not signed in.
 export async function whoAsks(): Promise<Guest | undefined> {
   try {
-    const response = await fetch("../-/login", { cache: "no-store" });
+    const response = await fetchInSession("../-/login", { cache: "no-store" });
     return response.ok ? readGuest(await response.json()) : undefined;
   } catch {
     return undefined;
@@ -44,7 +46,7 @@ export async function whoAsks(): Promise<Guest | undefined> {
 export function readGuest(j: unknown): Guest | undefined {
   if (part(j, "needs_token") !== true) return undefined;
   const topics = part(j, "topics") === "*" || list(j, "topics").length === 0 ? "*" : texts(j, "topics");
-  return { name: text(j, "name"), may: text(j, "may"), topics };
+  return { name: text(j, "name"), may: text(j, "may"), topics, ...(part(j, "session") === true && { session: true }) };
 }
 
 // Signs in and returns the token's owner. On failure, returns an error message to translate with t().

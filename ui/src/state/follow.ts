@@ -1,10 +1,11 @@
 // Manages a live view's connection, which streams while the tab is visible and reconnects if interrupted. After a
 // short gap, the stream starts with the missed lines. After a long gap, the view first queries for the newest lines.
 
-import { sleep } from "../base/wait.ts";
+import { sleep, until } from "../base/wait.ts";
 import { untilSignedIn } from "../node/ask.ts";
 import { readAnswer, type Outcome, type Sink } from "../node/answer.ts";
 import { withLevel, type LogRecord } from "../node/record.ts";
+import { sessionExpiry } from "../node/session.ts";
 import { ask } from "../search/ask.ts";
 import type { Search } from "../search/search.ts";
 import { untilVisible, whileVisible, type VisibleSpan, type Visibility } from "./visibility.ts";
@@ -39,10 +40,13 @@ export class Follower {
       if (stopped.aborted) return { kind: "stopped" };
       const seen = whileVisible(stopped, this.page);
       this.view.connecting(seen.end);
+      // The node would close the stream when the old session expires, so it is replaced after each renewal.
+      const expiry = sessionExpiry.peek();
+      void until(() => sessionExpiry.value !== expiry, seen.signal).then(seen.end);
       const o = await this.follow(seen.signal);
       seen.end();
       if (stopped.aborted) return { kind: "stopped" };
-      if (o.kind === "stopped") continue; // The tab was hidden, or the view disconnected.
+      if (o.kind === "stopped") continue; // The tab was hidden, the view disconnected, or the session was renewed.
       if (o.kind === "refused" && o.signIn) {
         await untilSignedIn(stopped);
         continue;

@@ -3,6 +3,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { labelValues, type Value } from "../node/fields.ts";
 import { whoAsks, type Guest } from "../node/login.ts";
+import { offersSignOn, sessionName } from "../node/session.ts";
 import { signedIn } from "./login.ts";
 
 // Calls `load` whenever `deps` change, and keeps the previous value while loading. A result that arrives after `deps`
@@ -19,6 +20,8 @@ export function useLoaded<T>(load: (stale: AbortSignal, show: (interim: T) => vo
 }
 
 // Returns the user that the node has authenticated, or undefined if the node does not require a token.
-export const useGuest = (...deps: unknown[]): Guest | undefined => useLoaded(whoAsks, [signedIn.value, ...deps]);
+export const useGuest = (...deps: unknown[]): Guest | undefined => useLoaded(whoAsks, [signedIn.value, sessionName.value, ...deps]);
+
+export const useSignOn = (wanted: boolean): boolean => useLoaded(async () => wanted && (await offersSignOn()), [wanted]) ?? false;
 
 export const useTopicSizes = (): Value[] => useLoaded(() => labelValues("topic", "87600h"), []) ?? [];

@@ -243,6 +243,10 @@ export const zh: Record<string, string> = {
   // Signing in.
   "Token": "令牌",
   "Sign in": "登录",
+  "Sign in to see logs.": "请登录后查看日志。",
+  "Sign in with single sign-on": "通过单点登录",
+  "Signed in as {name}": "已登录：{name}",
+  "Your session could not be renewed: {reason}": "无法续期会话：{reason}",
   "Sign in with a token to see logs.": "请使用令牌登录后查看日志。",
   "Sign in with a token that has read permission to see logs.": "请使用有读取权限的令牌登录后查看日志。",
   "Your session has expired. Sign in to continue.": "会话已结束。请重新登录，然后从原处继续。",

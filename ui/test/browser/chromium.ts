@@ -38,6 +38,8 @@ export class Watched {
         this.foreign.push(r.url());
     });
     page.on("console", (m) => {
+      // The page finds out whether and how to sign in from these routes, so an error status is an ordinary response.
+      if (/\/-\/(login|signin\/settings)$/.test(m.location().url) && /status of 40[14]/.test(m.text())) return;
       if (m.type() === "error" || m.type() === "warning") this.complaints.push(m.text());
     });
     page.on("pageerror", (e) => this.complaints.push(String(e)));

@@ -38,7 +38,7 @@ export function AgentsPanel(): JSX.Element {
       {!fleet.value && !trouble && <p>{t("loading …")}</p>}
       {fleet.value && <Tabs />}
       {fleet.value && <CurrentView />}
-      {fleet.value && guest && !adminToken.value && <p class="quiet guest">{t("You will be asked for an admin token when you make a change.")}</p>}
+      {fleet.value && guest && !guest.session && !adminToken.value && <p class="quiet guest">{t("You will be asked for an admin token when you make a change.")}</p>}
       <datalist id="agents-tags">
         {[...new Set(fleet.value?.agents.flatMap((a) => a.tags))].sort().map((tag) => <option value={tag} />)}
       </datalist>

@@ -1,6 +1,7 @@
 // Shows the toolbar buttons for the cluster status, dashboards, agents, alerts, settings and keyboard shortcuts.
 
 import type { ComponentChildren, JSX } from "preact";
+import { sessionName } from "../../node/session.ts";
 import type { Level } from "../../node/status.ts";
 import { expanded, hasDismissed, toggleBanner } from "../../state/banner.ts";
 import { cluster, responds } from "../../state/cluster.ts";
@@ -41,6 +42,11 @@ export function Tools(): JSX.Element {
         </svg>
       </PanelButton>
       <Bell />
+      {sessionName.value && (
+        <Button id="user" title={t("Signed in as {name}", { name: sessionName.value })} onClick={() => (panel.value = "settings")}>
+          {sessionName.value}
+        </Button>
+      )}
       <PanelButton opens="settings" name={t("Settings")} title={`${t("Settings")} (s)`}>
         <svg viewBox="0 0 16 16" aria-hidden="true">
           <path d="M1 4h5m4 0h5M1 12h2m4 0h8" />

@@ -3,18 +3,19 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { Guest } from "../../node/login.ts";
-import { useGuest } from "../../state/loaded.ts";
+import { useGuest, useSignOn } from "../../state/loaded.ts";
 import { signedIn, signOut } from "../../state/login.ts";
 import { t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
-import { TokenForm } from "./form.tsx";
+import { SignInForms } from "./form.tsx";
 
 export function Access(): JSX.Element | null {
   const [signsIn, setSignsIn] = useState(false);
   const [failed, setFailed] = useState(false);
   const guest = useGuest(signsIn);
+  const signOn = useSignOn(signsIn);
   if (!guest) return null;
-  const isSignedIn = signedIn.value === guest.name;
+  const isSignedIn = guest.session || signedIn.value === guest.name;
   const leave = () => void signOut().then((told) => setFailed(!told));
   return (
     <>
@@ -29,7 +30,7 @@ export function Access(): JSX.Element | null {
           </Button>
         )}
         {failed && <p role="alert">{t("Cannot connect to the node. Check that it is running.")}</p>}
-        {signsIn && <TokenForm done={() => setSignsIn(false)} />}
+        {signsIn && <SignInForms signOn={signOn} done={() => setSignsIn(false)} />}
       </div>
     </>
   );

@@ -1,13 +1,27 @@
-// Renders the sign-in form, which includes a hidden user name field because password managers expect one.
+// Renders the sign-in forms. The token form includes a hidden user name field because password managers expect one.
 
 import type { JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
-import { signIn } from "../../state/login.ts";
+import { beginSignOn, signIn } from "../../state/login.ts";
 import { t } from "../../words/words.ts";
-import { Form } from "../controls.tsx";
+import { Button, Form } from "../controls.tsx";
 import "./login.css";
 
-export function TokenForm({ done }: { done?: () => void }): JSX.Element {
+// Offers single sign-on if the node supports it, and always a token.
+export function SignInForms({ signOn, done }: { signOn?: boolean; done?: () => void }): JSX.Element {
+  return (
+    <>
+      {signOn && (
+        <div class="token sign-on">
+          <Button onClick={beginSignOn}>{t("Sign in with single sign-on")}</Button>
+        </div>
+      )}
+      <TokenForm done={done} />
+    </>
+  );
+}
+
+function TokenForm({ done }: { done?: () => void }): JSX.Element {
   const field = useRef<HTMLInputElement>(null);
   const [why, setWhy] = useState("");
   const [asking, setAsking] = useState(false);

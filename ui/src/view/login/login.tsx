@@ -4,10 +4,12 @@ import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { listen } from "../../base/wait.ts";
 import { missingAccess } from "../../node/ask.ts";
+import { sessionExpiry, sessionProblem } from "../../node/session.ts";
+import { useSignOn } from "../../state/loaded.ts";
 import { checkSignedInElsewhere, signedIn } from "../../state/login.ts";
 import { results } from "../../state/page.ts";
 import { t } from "../../words/words.ts";
-import { TokenForm } from "./form.tsx";
+import { SignInForms } from "./form.tsx";
 
 export function Login(): JSX.Element | null {
   return missingAccess.value ? <SignInPrompt /> : null;
@@ -15,6 +17,7 @@ export function Login(): JSX.Element | null {
 
 function SignInPrompt(): JSX.Element {
   const self = useRef<HTMLElement>(null);
+  const signOn = useSignOn(true);
   void results.value.version.value;
   const alone = results.value.lines.all.length === 0;
   useEffect(() => {
@@ -28,14 +31,15 @@ function SignInPrompt(): JSX.Element {
   useEffect(() => listen(document, "visibilitychange", () => void checkSignedInElsewhere()), []);
   return (
     <section id="login" ref={self} class={alone ? "alone" : ""} aria-label={t("Sign in")}>
-      <p class="reason" role="status">{reason()}</p>
-      <TokenForm />
+      <p class="reason" role="status">{reason(signOn)}</p>
+      {sessionProblem.value && <p class="reason error">{t("Your session could not be renewed: {reason}", { reason: sessionProblem.value })}</p>}
+      <SignInForms signOn={signOn} />
     </section>
   );
 }
 
-function reason(): string {
+function reason(signOn: boolean): string {
   if (missingAccess.value === "right") return t("Sign in with a token that has read permission to see logs.");
-  if (signedIn.value) return t("Your session has expired. Sign in to continue.");
-  return t("Sign in with a token to see logs.");
+  if (signedIn.value || sessionExpiry.value) return t("Your session has expired. Sign in to continue.");
+  return signOn ? t("Sign in to see logs.") : t("Sign in with a token to see logs.");
 }

@@ -1,0 +1,90 @@
+// Keeps a single sign-on session alive. The session is in cookies that scripts cannot read, and all tabs share it.
+// The provider may accept each refresh token only once, so only one tab at a time requests a renewal.
+
+import { signal } from "@preact/signals";
+import { attempt } from "../base/stored.ts";
+import { sleep } from "../base/wait.ts";
+import { part, text } from "./json.ts";
+
+export const sessionName = signal(""); // Empty unless the user signed in with single sign-on.
+export const sessionExpiry = signal(0); // Changes whenever the session has been renewed.
+export const sessionProblem = signal(""); // The node's reason why the last renewal failed, in English.
+
+const csrfHeader = { "X-Oklog-Csrf": "1" };
+const retryMs = 5000;
+const requestMs = 60_000;
+const unfinishedMs = 3000;
+const unfinishedKey = "oklog.renewing";
+
+let renewAt = Infinity;
+let renewing: Promise<void> | undefined;
+
+// With `keepalive`, the browser saves the new cookies even if this tab is closed or reloaded meanwhile.
+async function post(route: string): Promise<Response> {
+  const send = async () => {
+    // Closing a tab releases its lock, so a request that it left unfinished is given time to complete.
+    const leftMs = Number(attempt(() => localStorage.getItem(unfinishedKey))) + unfinishedMs - Date.now();
+    if (leftMs > 0) await sleep(Math.min(leftMs, unfinishedMs), null);
+    attempt(() => localStorage.setItem(unfinishedKey, String(Date.now())));
+    const response = await fetch(`../-/signin/${route}`, { method: "POST", headers: csrfHeader, keepalive: true, signal: AbortSignal.timeout(requestMs) });
+    attempt(() => localStorage.removeItem(unfinishedKey));
+    return response;
+  };
+  return navigator.locks ? await navigator.locks.request("oklog.session", send) : send();
+}
+
+async function requestRenewal(): Promise<void> {
+  const response = await post("renew").catch(() => undefined);
+  const body = (await response?.text().catch(() => "")) ?? "";
+  renewAt = Date.now() + retryMs;
+  if (response?.ok && body.startsWith("{")) {
+    const session: unknown = JSON.parse(body);
+    renewAt = Date.now() + Number(part(session, "renew_in_ms"));
+    sessionProblem.value = "";
+    sessionName.value = text(session, "name");
+    sessionExpiry.value = Number(part(session, "expires"));
+  } else if (response?.headers.get("X-Oklog-Refusal") === "session_ended") {
+    renewAt = Infinity;
+    sessionName.value = "";
+    if (response.status === 403) sessionProblem.value = body;
+  } else if (response?.status === 503 && !body.startsWith("<")) sessionProblem.value = body;
+}
+
+// Renews the session if that is due, and otherwise only updates this tab's knowledge of it.
+export function renewSession(): Promise<void> {
+  return (renewing ??= requestRenewal().finally(() => (renewing = undefined)));
+}
+
+// This is also true while a session cannot be renewed because the provider is down.
+export const hasSession = (): boolean => renewAt !== Infinity || sessionName.peek() !== "";
+
+// Call this often. It compares with the clock because timers do not advance while a laptop sleeps.
+export function renewSessionIfDue(): void {
+  if (Date.now() >= renewAt) void renewSession();
+}
+
+// Returns true if the node has removed the session's cookies.
+export async function endSession(): Promise<boolean> {
+  if (!(await post("end").catch(() => undefined))?.ok) return false;
+  renewAt = Infinity;
+  sessionName.value = "";
+  return true;
+}
+
+// Works like fetch(), but renews an expired session and then repeats the request. Headers must be a plain object.
+export async function fetchInSession(url: string, init: RequestInit): Promise<Response> {
+  const send = () => fetch(url, sessionName.peek() ? { ...init, headers: { ...(init.headers as object), ...csrfHeader } } : init);
+  const response = await send();
+  // The header is missing if this tab has not learned about the session yet.
+  if (!["session_expired", "page_needs_header"].includes(response.headers.get("X-Oklog-Refusal") ?? "")) return response;
+  await renewSession();
+  return send();
+}
+
+export async function offersSignOn(): Promise<boolean> {
+  try {
+    return part(await (await fetch("../-/signin/settings")).json(), "web") === true;
+  } catch {
+    return false;
+  }
+}
