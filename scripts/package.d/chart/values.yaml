@@ -71,7 +71,11 @@ tls:
 
 oidc:
   issuer: ""
-  audience: ""
+  clientId: ""            # Lets the web UI sign users in. This needs -ui.url in nodes.args.
+  clientSecret: ""        # The key "secret" must contain the client's secret. Omit it for a public client.
+  cliClientId: ""         # The public client for "oklog login".
+  scopes: ""              # Additional scopes, such as "groups,offline_access".
+  audience: ""            # The client ID of a proxy or of Grafana.
   groupsClaim: ""         # Defaults to "groups".
 
 bucket:

@@ -62,6 +62,7 @@ class Rendered(ChartCase):
                             ("oidc: {issuer: a, audience: b}", "without access.secret"),
                             ("access: {secret: a}", "access.agentSecret"), ("bucket: {region: a}", "bucket.url"),
                             ("nodes: {replicasWithoutZone: 3}", "without zones"),
+                            ("oidc: {clientSecret: a}", "without oidc.clientId"), ("oidc: {scopes: a}", "oidc.scopes"),
                             ("oidc: {groupsClaim: roles}", "without oidc.issuer")):
             self.assertRaisesRegex(AssertionError, why, self.render, values)
 
@@ -145,6 +146,13 @@ class Rendered(ChartCase):
     def test_the_chart_passes_the_name_of_the_single_sign_on_groups_claim_to_the_nodes(self) -> None:
         values = "access: {secret: a, agentSecret: b}\noidc: {issuer: a, audience: b, groupsClaim: 'cognito:groups'}"
         self.assertIn("-oidc.groups-claim=cognito:groups", self.pods(values)["oklog"]["containers"][0]["args"])
+
+    def test_the_chart_passes_the_clients_for_signing_in_to_the_nodes_and_mounts_the_secret(self) -> None:
+        values = "access: {secret: a, agentSecret: b}\noidc: {issuer: a, clientId: web, clientSecret: s, cliClientId: cli}"
+        container = self.pods(values)["oklog"]["containers"][0]
+        self.assertLessEqual({"-oidc.client-id=web", "-oidc.cli-client-id=cli", "-oidc.client-secret-file=/etc/oklog-oidc/secret"},
+                             set(container["args"]))
+        self.assertIn("/etc/oklog-oidc", [mount["mountPath"] for mount in container["volumeMounts"]])
 
     def test_oklog_accepts_all_flags_that_the_chart_generates(self) -> None:
         for made in workloads(self.render(values_of_the_manual()) + self.render(json.dumps(OTHER_VALUES))):

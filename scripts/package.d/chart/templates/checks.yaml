@@ -1,7 +1,13 @@
 {{- /* Rejects values that would have no effect or would lock a client out. This template creates no objects. */}}
 {{- with .Values }}
-{{- if ne (empty .oidc.issuer) (empty .oidc.audience) }}
-  {{- fail "single sign-on requires both oidc.issuer and oidc.audience" }}
+{{- if ne (empty .oidc.issuer) (empty (or .oidc.clientId .oidc.cliClientId .oidc.audience)) }}
+  {{- fail "single sign-on requires oidc.issuer, and also oidc.clientId, oidc.cliClientId or oidc.audience" }}
+{{- end }}
+{{- if and .oidc.clientSecret (not .oidc.clientId) }}
+  {{- fail "oidc.clientSecret has no effect without oidc.clientId" }}
+{{- end }}
+{{- if and .oidc.scopes (not (or .oidc.clientId .oidc.cliClientId)) }}
+  {{- fail "oidc.scopes has no effect without oidc.clientId or oidc.cliClientId" }}
 {{- end }}
 {{- if and .oidc.groupsClaim (not .oidc.issuer) }}
   {{- fail "oidc.groupsClaim has no effect without oidc.issuer" }}

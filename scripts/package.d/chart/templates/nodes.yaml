@@ -1,6 +1,6 @@
 {{- /* Names, selectors, claims, paths and default user ids are released: a change would strand disks. */}}
 {{- $nodes := .Values.nodes }}
-{{- $secrets := dict "access" .Values.access.secret "tls" .Values.tls.secret }}
+{{- $secrets := dict "access" .Values.access.secret "tls" .Values.tls.secret "oidc" .Values.oidc.clientSecret }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -108,8 +108,12 @@ spec:
             - -tls.ca=/etc/oklog-tls/ca.crt
             {{- end }}
             {{- $oidc := $.Values.oidc }}
+            {{- if $oidc.clientSecret }}
+            - -oidc.client-secret-file=/etc/oklog-oidc/secret
+            {{- end }}
             {{- $bucket := $.Values.bucket }}
             {{- range $flag, $value := dict "site" $set.zone "oidc.issuer" $oidc.issuer "oidc.audience" $oidc.audience
+                  "oidc.client-id" $oidc.clientId "oidc.cli-client-id" $oidc.cliClientId "oidc.scopes" $oidc.scopes
                   "oidc.groups-claim" $oidc.groupsClaim "bucket" $bucket.url "bucket.region" $bucket.region "bucket.endpoint" $bucket.endpoint }}
             {{- with $value }}
             - {{ printf "-%s=%s" $flag . | quote }}
