@@ -47,9 +47,14 @@ env::awaitable<result<>> send_refusal(http::responder& out, const http::refusal&
   return out.send_error(refusal.status, refusal.sentence);
 }
 
-// The HTTP server has already rejected the request if its Origin differs from its Host.
-bool is_from_web_ui(const http::request& r) {
-  return r.header("Origin") && r.header(http::csrf_header);
+// The HTTP server has already compared the Origin with the Host, but it ignores the scheme.
+bool has_insecure_origin(const http::request& r, std::string_view base_url) {
+  return base_url.starts_with("https:") &&
+         !r.header("Origin").value_or("https:").starts_with("https:");
+}
+
+bool is_from_web_ui(const http::request& r, std::string_view base_url) {
+  return r.header("Origin") && !has_insecure_origin(r, base_url) && r.header(http::csrf_header);
 }
 
 }  // namespace
@@ -79,9 +84,7 @@ web_sign_in::web_sign_in(const node::node_core& core, issuer_keys& keys)
 }
 
 std::optional<web_session> web_sign_in::session_in(const http::request& r) const {
-  // The HTTP server compares only the host and port of the Origin, so its scheme is checked here.
-  const bool from_plain_page = !r.header("Origin").value_or("https:").starts_with("https:");
-  if (from_plain_page && base_url_.starts_with("https:")) return std::nullopt;
+  if (has_insecure_origin(r, base_url_)) return std::nullopt;
   auto session = cookies_.session_in(r, core_.env.clock.now());
   if (session && sessions_.has_ended(*session)) return std::nullopt;
   return session;
@@ -258,7 +261,9 @@ env::awaitable<result<>> web_sign_in::finish(const http::request& r, http::respo
 }
 
 env::awaitable<result<>> web_sign_in::renew(const http::request& r, http::responder& out) {
-  if (!is_from_web_ui(r)) co_return co_await send_refusal(out, node::denied::page_needs_header);
+  if (!is_from_web_ui(r, base_url_)) {
+    co_return co_await send_refusal(out, node::denied::page_needs_header);
+  }
   auto session = session_in(r);
   std::optional<sign_in_failure> failure;
   // If another tab has just renewed the session, its cookie is fresh and nothing is done.
@@ -293,7 +298,9 @@ env::awaitable<result<>> web_sign_in::renew(const http::request& r, http::respon
 }
 
 env::awaitable<result<>> web_sign_in::sign_out(const http::request& r, http::responder& out) {
-  if (!is_from_web_ui(r)) co_return co_await send_refusal(out, node::denied::page_needs_header);
+  if (!is_from_web_ui(r, base_url_)) {
+    co_return co_await send_refusal(out, node::denied::page_needs_header);
+  }
   if (const auto session = session_in(r)) {
     audit("sign-out", *session, r);
     co_await sessions_.end(*session);
