@@ -174,8 +174,13 @@ env::awaitable<void> complete_statuses(env::environment env, std::string base,
       a.said->erase("verdict");
     }
     for (const ordered_json& node : list_in(all->json, "nodes")) {
-      if (text_in(node, "name") != a.member.name || !text_in(node, "error").empty()) continue;
-      a.said.emplace(member_in(node, "status"));
+      if (text_in(node, "name") != a.member.name) continue;
+      if (text_in(node, "error").empty()) {
+        a.said.emplace(member_in(node, "status"));
+      } else if (!a.said && a.failure.empty()) {  // The command has not contacted this node itself.
+        a.failure = text_in(node, "error");
+        a.denied = false;
+      }
     }
   }
 }

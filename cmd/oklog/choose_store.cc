@@ -75,6 +75,14 @@ void probe_with(command_caller self, store_candidates& all) {
   (void)world.run(probe_stores(e, all), end_by);
 }
 
+std::optional<std::string> with_login(const flags& f, command_caller& self,
+                                      const std::string& base) {
+  const result<> done = self.use_login(base);
+  if (done) return base;
+  (void)say(f.verb().c_str(), done.error().what, exit_usage);
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<std::string> choose_store(const flags& f, command_caller& self, std::string& store,
@@ -92,7 +100,7 @@ std::optional<std::string> choose_store(const flags& f, command_caller& self, st
     all.push_back({address, std::move(*url)});
   }
   if (self.begin(f, several ? "" : all.front().url)) return std::nullopt;
-  if (!several) return all.front().url;
+  if (!several) return with_login(f, self, all.front().url);
   probe_with(self, all);
   const auto chosen = std::ranges::min_element(all, {}, &store_candidate::is);
   const bool none = chosen->is == store_candidate::state::failed;
@@ -105,7 +113,7 @@ std::optional<std::string> choose_store(const flags& f, command_caller& self, st
   if (none && otherwise == if_no_store::fail) return std::nullopt;
   self.expect(chosen->url);
   store = chosen->address;
-  return chosen->url;
+  return with_login(f, self, chosen->url);
 }
 
 }  // namespace oklog::cmd

@@ -3,12 +3,15 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "cmd/oklog/access/login.h"
+#include "cmd/oklog/access/saved_logins.h"
 #include "cmd/oklog/erase_secret.h"
 #include "cmd/oklog/progress.h"
 #include "oklog/access/token.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf16.h"
 #include "oklog/env/secret_file.h"
+#include "oklog/env/task_group.h"
 #include "oklog/env/tls.h"
 #include "oklog/http/url.h"
 #include "oklog/query/terminal.h"
@@ -18,6 +21,7 @@ namespace {
 
 constexpr const char* token_variable = "OKLOG_TOKEN";
 constexpr std::uint64_t authorities_bytes_max = std::uint64_t{4} * 1024 * 1024;
+constexpr duration renewal_retry_pause = std::chrono::seconds(5);
 
 // Accepts only text that is valid in a header or session greeting. Errors never quote the token.
 result<std::string> read_token(std::string_view text, const std::string& source) {
@@ -61,6 +65,7 @@ result<command_caller::secrets> command_caller::load() const {
     if (token) s.token = std::move(*token);
     if (token) s.source = excerpt(usual);
   }
+  TRY(load_login(s));
   if (given_.ca.empty()) return s;
   auto authorities = env::read_given_file(env_.fs, given_.ca, authorities_bytes_max);
   if (!authorities) return with_context("-tls.ca", authorities.error());
@@ -68,6 +73,19 @@ result<command_caller::secrets> command_caller::load() const {
   if (!keys) return with_context("-tls.ca " + excerpt(given_.ca), keys.error());
   s.keys = std::move(*keys);
   return s;
+}
+
+result<> command_caller::load_login(secrets& into) const {
+  if (base_.empty() || !into.token.empty()) return {};
+  TRY_LET(saved_logins all, read_logins(env_.fs));
+  const saved_login* const found = find_login(all, base_);
+  if (found != nullptr) into.login = std::make_shared<const saved_login>(*found);
+  return {};
+}
+
+result<> command_caller::use_login(const std::string& base) {
+  base_ = base;
+  return load_login(known_);
 }
 
 result<> command_caller::read() {
@@ -130,25 +148,77 @@ std::optional<env::tls_start> command_caller::tls(const env::address& to) {
 }
 
 std::string command_caller::token(const env::address& to, const env::stream& over) {
-  if (known_.token.empty()) return "";
-  if (given_.token_plain || env::is_private(over)) return known_.token;
-  note_withheld(to);
+  return !known_.token.empty() && may_send(to, over) ? known_.token : "";
+}
+
+bool command_caller::needs_renewal() const {
+  return is_signed_in() && known_.login->needs_renewal(env_.clock.now());
+}
+
+env::awaitable<result<>> command_caller::renew() {
+  if (!renewal_failure_ || env_.clock.boot() >= next_renewal_) {
+    auto renewed = co_await renew_login(env_, base_);
+    if (renewed) {
+      known_.login = std::make_shared<const saved_login>(std::move(*renewed));
+      renewal_failure_.reset();
+      co_return result<>{};
+    }
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return fail(errc::cancelled, "the request was cancelled");
+    renewal_failure_ = renewed.error();
+    next_renewal_ = env_.clock.boot() + renewal_retry_pause;
+  }
+  // If the sign-in has ended, the request is sent without it, because the node may not need one.
+  const bool has_expired = is_signed_in() && known_.login->has_expired(env_.clock.now());
+  if (!has_expired || renewal_failure_->code == errc::not_found) co_return result<>{};
+  // Callers would take errc::unavailable to mean that the node is down.
+  co_return fail(errc::busy, "cannot renew your sign-in: " + renewal_failure_->what +
+                                 ". Try again later, or use an oklog token in the meantime");
+}
+
+// Returns an empty string unless the token has expired and cannot be renewed.
+std::string command_caller::why_login_ended() const {
+  const bool is_final = renewal_failure_ && renewal_failure_->code == errc::not_found;
+  if (!is_final || !is_signed_in() || !known_.login->has_expired(env_.clock.now())) return "";
+  return "your sign-in has ended, because " + renewal_failure_->what +
+         ". Run `oklog login -store " + known_.login->address_list() + "`";
+}
+
+std::string command_caller::login_token(const env::address& to, const env::stream& over,
+                                        std::string_view target) {
+  if (const std::string ended = why_login_ended(); !ended.empty()) {
+    if (!std::exchange(reported_login_end_, true)) warn(ended);
+    return "";
+  }
+  if (known_.login->covers(to, target)) return may_send(to, over) ? known_.login->id_token : "";
+  note_withheld(to,
+                "you did not sign in to that address. This command contacts nodes directly, so "
+                "use an oklog token, or list every node's address from `oklog members` in "
+                "`oklog login -store`");
   return "";
 }
 
-void command_caller::note_withheld(const env::address& to) {
+bool command_caller::may_send(const env::address& to, const env::stream& over) {
+  if (given_.token_plain || env::is_private(over)) return true;
   std::string remedy = "Use an https:// address (tls:// for sending lines)";
   if (tls_peers_.contains({to.host, to.port})) {
     remedy = "That node accepts TLS, so add -tls.ca with the certificate of the cluster's CA";
   } else if (!typed_.contains(to.host)) {
     remedy = "Set up TLS on the nodes and use -tls.ca";
   }
-  why_withheld_ = "was not sent to " + place_of(to) + " because the connection is not encrypted. " +
-                  remedy + ", or add -token.plain to send the token unencrypted";
+  note_withheld(to, "the connection is not encrypted. " + remedy +
+                        ", or add -token.plain to send the token unencrypted");
+  return false;
+}
+
+void command_caller::note_withheld(const env::address& to, std::string reason) {
+  why_withheld_ = "was not sent to " + place_of(to) + " because " + std::move(reason);
   const bool first = withheld_from_.empty();
   withheld_from_.emplace(to.host, to.port);
-  if (!first) return;
-  const std::string warning = "your token " + printable(why_withheld_);
+  if (first) warn("your token " + printable(why_withheld_));
+}
+
+void command_caller::warn(const std::string& warning) const {
   if (command_.empty()) {
     env_.log.warn(warning);
     return;
@@ -164,14 +234,18 @@ bool command_caller::has_withheld_token_from(const std::string& api) const {
 
 std::optional<env::proof_header> command_caller::prove(const env::address& to,
                                                        const env::stream& over,
-                                                       const env::outgoing_request&) {
-  const std::string ours = token(to, over);
+                                                       const env::outgoing_request& what) {
+  const std::string ours = is_signed_in() ? login_token(to, over, what.target) : token(to, over);
   if (ours.empty()) return std::nullopt;
   return env::proof_header{"Authorization", "Bearer " + ours};
 }
 
 std::string command_caller::why_refused(unsigned status) const {
-  if (known_.token.empty()) {
+  if (std::string ended = why_login_ended(); !ended.empty()) {
+    return command_.empty() ? ended
+                            : "this request requires a sign-in, so follow the warning above";
+  }
+  if (known_.token.empty() && !is_signed_in()) {
     return std::string(status == 401 ? "this cluster requires a token"
                                      : "this request requires a token") +
            ". Set " + token_variable + ", use -token.file FILE, or save the token in " +
@@ -180,6 +254,12 @@ std::string command_caller::why_refused(unsigned status) const {
   if (!withheld_from_.empty()) {
     return command_.empty() ? "this cluster requires a token, but yours " + why_withheld_
                             : "this cluster requires a token, so follow the warning above";
+  }
+  if (is_signed_in()) {
+    return status == 403 ? "your account does not have permission for this request. Ask an "
+                           "administrator to grant the permission to one of your groups"
+                         : "your sign-in was refused. Run `oklog login -store " +
+                               known_.login->address_list() + "`";
   }
   if (status == 403)
     return "the token in " + known_.source +
@@ -193,6 +273,10 @@ std::string command_caller::why_refused(unsigned status) const {
 
 env::awaitable<std::string> command_caller::refused(unsigned status) {
   std::string why = why_refused(status);
+  if (known_.token.empty() && !is_signed_in() && !base_.empty()) {
+    const auto settings = co_await request_login_settings(env(), base_);
+    if (settings) why += ". To use your account instead, run `oklog login -store " + base_ + "`";
+  }
   co_await reload();
   co_return why;
 }

@@ -2,6 +2,9 @@
 //
 // By default, the token is sent only over TLS or to this machine. Other requests omit the token, so
 // they still work if the cluster needs none. The first such request prints a warning.
+//
+// A command without a token may use a sign-in from `oklog login`. That token follows the same rule,
+// and is also sent only to the addresses that the user signed in to.
 #pragma once
 
 #include <cstdint>
@@ -14,12 +17,14 @@
 
 #include "cmd/oklog/credentials.h"
 #include "oklog/base/seldom.h"
-#include "oklog/env/caller.h"
 #include "oklog/env/env.h"
+#include "oklog/env/renewing_caller.h"
 
 namespace oklog::cmd {
 
-class command_caller final : public env::caller {
+struct saved_login;
+
+class command_caller final : public env::renewing_caller {
  public:
   command_caller(env::environment env, credentials given) : env_(env), given_(std::move(given)) {}
 
@@ -33,6 +38,9 @@ class command_caller final : public env::caller {
   // prints the error and returns the exit code.
   std::optional<int> begin(const flags& f, const std::string& base);
   std::optional<int> begin(const flags& f, const std::vector<env::address>& typed);
+  // Uses the saved sign-in for the node at `base`, unless read() has found a token. Agents never
+  // call this function. It blocks.
+  result<> use_login(const std::string& base);
   // Returns an environment that uses this object as its caller.
   env::environment env();
   // Returns true if a request to `api` ("host:port") omitted the token because it was unencrypted.
@@ -47,16 +55,25 @@ class command_caller final : public env::caller {
   env::awaitable<std::string> refused(unsigned status) override;
   env::awaitable<void> reload() override;
   void hear_of_tls(const env::address& peer, bool does) override;
+  bool needs_renewal() const override;
+  env::awaitable<result<>> renew() override;
+  bool is_signed_in() const override { return known_.login != nullptr; }
 
  private:
   struct secrets {
     std::string token;
     std::string source;                         // Where the token came from, for messages.
     std::shared_ptr<const env::tls_keys> keys;  // If null, the system CAs are loaded on demand.
+    std::shared_ptr<const saved_login> login;   // This is null unless `token` is empty.
   };
   result<secrets> load() const;
+  result<> load_login(secrets& into) const;
+  std::string login_token(const env::address& to, const env::stream& over, std::string_view target);
+  std::string why_login_ended() const;
   std::string why_refused(unsigned status) const;
-  void note_withheld(const env::address& to);
+  bool may_send(const env::address& to, const env::stream& over);
+  void note_withheld(const env::address& to, std::string reason);
+  void warn(const std::string& warning) const;
 
   env::environment env_;
   credentials given_;
@@ -69,6 +86,11 @@ class command_caller final : public env::caller {
   std::string command_;      // The name of the command. It is empty in an agent, which has a log.
   std::set<std::pair<std::string, std::uint16_t>> withheld_from_;
   std::string why_withheld_;  // Explains the last time that the token was withheld, with a remedy.
+
+  std::string base_;  // The URL of the node that a command uses. It is empty in an agent.
+  std::optional<error> renewal_failure_;
+  boot_time next_renewal_{};  // After a failure, the provider is not contacted before this time.
+  bool reported_login_end_ = false;
 };
 
 }  // namespace oklog::cmd

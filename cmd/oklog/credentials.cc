@@ -9,6 +9,10 @@ void declare(flags& f, credentials& c) {
   f.add("token.file", c.token_file,
         "file that contains the access token (default: use OKLOG_TOKEN if it is set, or else "
         "~/.config/oklog/token if it exists)");
+  declare_tls(f, c);
+}
+
+void declare_tls(flags& f, credentials& c) {
   f.add("token.plain", c.token_plain,
         "allow sending the token over unencrypted connections, where others could read it");
   f.add("tls.ca", c.ca,

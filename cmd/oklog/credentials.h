@@ -15,6 +15,8 @@ struct credentials {
 };
 
 void declare(flags& f, credentials& c);
+// Declares only -token.plain and -tls.ca.
+void declare_tls(flags& f, credentials& c);
 
 // Returns the path of ~/.config/oklog/token, or an empty string if there is no home directory.
 std::string usual_token_file();

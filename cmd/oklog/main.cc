@@ -46,6 +46,8 @@ constexpr verb verbs[] = {
     {"topics", "List topics", run_topics},
     {"labels", "List labels and their log volume", run_labels},
     {"mcp", "Run an MCP server for AI assistants", run_mcp},
+    {"login", "Sign in with your company's account", run_login},
+    {"logout", "Sign out, and revoke the saved tokens", run_logout},
     {nullptr, "ALERT AND EXPORT", nullptr},
     {"alert", "Manage alert rules", run_alert},
     {"transfer", "Run an output to Elasticsearch, Kafka or another system", run_transfer, true},

@@ -25,6 +25,8 @@ int run_drop(const std::vector<std::string>& args);
 int run_keep(const std::vector<std::string>& args);
 int run_config(const std::vector<std::string>& args);
 int run_labels(const std::vector<std::string>& args);
+int run_login(const std::vector<std::string>& args);
+int run_logout(const std::vector<std::string>& args);
 int run_logs(const std::vector<std::string>& args);
 int run_mcp(const std::vector<std::string>& args);
 int run_changes(const std::vector<std::string>& args);

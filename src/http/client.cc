@@ -7,8 +7,8 @@
 #include "http/codec.h"
 #include "http/kept_connections.h"
 #include "oklog/base/text.h"
-#include "oklog/env/caller.h"
 #include "oklog/env/connect.h"
+#include "oklog/env/renewing_caller.h"
 #include "oklog/env/task_group.h"
 
 namespace oklog::http {
@@ -315,6 +315,10 @@ env::awaitable<result<client_response>> client::send_once(const client_request& 
 env::awaitable<result<client_response>> client::send(client_request what) {
   CO_TRY(check_headers(what.headers));
   CO_TRY_LET(url where, parse_url(what.url));
+  env::renewing_caller* const user = env::signed_in_caller(env_);
+  if (user != nullptr && !what.anonymous && user->needs_renewal()) {
+    CO_TRY(co_await user->renew());
+  }
   for (unsigned followed = 0;; ++followed) {
     auto answer = co_await send_once(what, where);
     const bool redirects = answer && answer->status() >= 301 && answer->status() <= 308 &&

@@ -420,6 +420,14 @@ constexpr command_guide command_guides[] = {
 )",
      .words = "You can give either local paths or s3:// addresses, but not both.",
      .groups = {{"FLAGS", "text json"}}},
+    {.verb = "login", .examples = R"(
+  oklog login -store https://logs.example.com  # sign in to the cluster at this address
+  oklog login -store https://n1,https://n2     # use one sign-in for either of two nodes
+)"},
+    {.verb = "logout", .examples = R"(
+  oklog logout                    # sign out of every cluster, unless OKLOG_STORE is set
+  oklog logout -store https://n1  # sign out of one cluster
+)"},
     {.verb = "token",
      .examples = R"(
   oklog token grafana -may read -topics web,db            # allow reading two topics

@@ -11,6 +11,7 @@
 #include "cmd/oklog/query/seen_records.h"
 #include "cmd/oklog/query/stream_status.h"
 #include "oklog/base/backoff.h"
+#include "oklog/env/renewing_caller.h"
 #include "oklog/env/task_group.h"
 #include "oklog/query/record_writer.h"
 
@@ -62,6 +63,7 @@ std::string url_of(const query_session& s, const ulid& from) {
 struct stream_end {
   std::optional<int> code;
   std::string why;
+  bool token_expired = false;  // Such an end is routine, and is not reported.
 };
 
 // `left`: of -m, how many lines are still to be shown.
@@ -103,6 +105,8 @@ env::awaitable<stream_end> one_stream(query_session& s, const seen_records& seen
   clock.hear(*answer);
   to.begin_anew();
   stream_end end = co_await read_stream(*answer, to, left);
+  const env::renewing_caller* const user = env::signed_in_caller(s.env);
+  end.token_expired = user != nullptr && user->needs_renewal();
   co_return end;
 }
 
@@ -188,8 +192,9 @@ env::awaitable<int> follow(query_session& s) {
     const boot_time begun = s.env.clock.boot();
     const stream_end end = co_await one_stream(s, seen, clock, to, said, left, broken, goes_on);
     if (end.code) co_return *end.code;
-    if (!broken) (void)complain("the connection was lost: " + end.why + ". Reconnecting");
-    broken = true;
+    if (!end.token_expired && !std::exchange(broken, true)) {
+      (void)complain("the connection was lost: " + end.why + ". Reconnecting");
+    }
     prepare_to_resume(seen, said);
     if (s.env.clock.boot() - begun > follow_overlap) wait.reset();
     co_await s.env.loop.sleep(wait.next());

@@ -1,0 +1,87 @@
+// Implements `oklog logout`, which deletes and revokes the tokens that `oklog login` has saved.
+#include <utility>
+
+#include "cmd/oklog/access/saved_logins.h"
+#include "cmd/oklog/flags.h"
+#include "cmd/oklog/printer.h"
+#include "cmd/oklog/store_url.h"
+#include "cmd/oklog/verbs.h"
+#include "oklog/env/real.h"
+#include "oklog/query/terminal.h"
+
+namespace oklog::cmd {
+namespace {
+
+// Deletes the sign-ins for these base URLs, or all of them if there are none, and returns them.
+result<saved_logins> remove_logins(env::filesystem& fs, const std::vector<std::string>& bases) {
+  TRY_LET(saved_logins kept, read_logins(fs));
+  saved_logins removed;
+  if (bases.empty()) removed.swap(kept);
+  for (const std::string& base : bases) {
+    saved_login* const login = find_login(kept, base);
+    if (login == nullptr) continue;
+    removed.push_back(std::move(*login));
+    kept.erase(kept.begin() + (login - kept.data()));
+  }
+  if (removed.empty() && !kept.empty()) {
+    return fail(errc::not_found, "you are not signed in to that address, but to " +
+                                     kept.front().address_list() +
+                                     ". Omit -store and OKLOG_STORE to sign out everywhere");
+  }
+  if (removed.empty()) return removed;
+  TRY(write_logins(fs, kept));
+  return removed;
+}
+
+env::awaitable<result<saved_logins>> lock_and_remove_logins(env::environment env,
+                                                            std::vector<std::string> bases) {
+  const auto exists = [&env] { return env.fs.readable_by_others(logins_file()).has_value(); };
+  const bool has_file = co_await env::offload(env.loop, exists);
+  if (!has_file) co_return saved_logins();
+  CO_TRY_LET(const auto lock, co_await lock_logins(env));
+  const auto remove = [&env, &bases] { return remove_logins(env.fs, bases); };
+  co_return co_await env::offload(env.loop, remove);
+}
+
+// The tokens are deleted first, so that they leave this machine even if the provider is down.
+env::awaitable<int> sign_out(env::environment env, std::vector<std::string> bases) {
+  const auto removed = co_await lock_and_remove_logins(env, std::move(bases));
+  if (!removed) co_return say("logout", removed.error().what, exit_failed);
+  if (removed->empty()) (void)write_out("You are not signed in.\n");
+  int code = exit_done;
+  for (const saved_login& login : *removed) {
+    (void)write_out("Signed out of " + login.address_list() + ".\n");
+    if (login.refresh_token.empty()) continue;
+    signon::provider provider(env, login.provider);
+    const auto revoked = co_await provider.revoke(login.refresh_token);
+    if (revoked && *revoked) continue;
+    std::string text = "your tokens were deleted, but could not be revoked at ";
+    text.append(excerpt(login.provider.issuer)).append(": ");
+    text.append(revoked ? "the provider has no revocation endpoint" : revoked.error().message);
+    (void)say("logout", text.append(". If they may have been copied, end your session there"), 0);
+    if (!revoked) code = exit_failed;
+  }
+  co_return code;
+}
+
+}  // namespace
+
+int run_logout(const std::vector<std::string>& args) {
+  std::string store;
+  flags f("logout",
+          "Ends a sign-in from `oklog login`. This command deletes the saved tokens and revokes "
+          "them at the identity provider. It does not change any other token file.");
+  f.add("store", store, "address of the cluster to sign out of (default: all clusters)");
+  if (auto code = f.parse(args)) return *code;
+  std::vector<std::string> bases;
+  for (const std::string& address : store_addresses(store)) {
+    if (store.empty()) break;
+    auto url = store_url(address);
+    if (!url) return f.wrong("store", url.error().what);
+    bases.push_back(std::move(*url));
+  }
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  return world.run(sign_out(world.env(), std::move(bases)), end_by);
+}
+
+}  // namespace oklog::cmd
