@@ -36,7 +36,7 @@ NEED_MORE_THAN_A_NODE = {"stream", "keep remove", "drop remove", "erase end", "b
                          "formats test"}
 PRINT_NO_DATA = {
     "mcp", "forward", "import", "transfer", "testsvc", "ingeststore", "ingest", "store", "drain", "forget", "tls",
-    "members remove", *(f"case {word}" for word in "close remove export key".split()),
+    "login", "logout", "members remove", *(f"case {word}" for word in "close remove export key".split()),
     *(f"agents {word}" for word in "apply stop start reset delete remove undo tag forget adopt".split()),
     *(f"alert {word}" for word in "pause resume mute unmute remove disallow".split()),
     *(f"standing {word}" for word in "pause resume remove".split())}

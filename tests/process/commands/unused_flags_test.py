@@ -15,8 +15,9 @@ ID = "01KAHX3V5Q8ZP4M2T7RB6N9CWD"
 # These commands use all their flags, at least in some combination. COMBINATIONS lists the exceptions.
 USE_ALL = {"query", "fields",
            "stream", "grep", "tail", "logs", "changes", "patterns", "topics", "labels", "mcp", "import", "transfer",
-           "testsvc", "ingeststore", "ingest", "store", "status", "health", "members", "drain", "forget", "verify", "tls",
-           "segment", "backup", "restore resume", "token", "keep", "erase", "bucket", "alert add", "standing add", "drop add"}
+           "login", "logout", "testsvc", "ingeststore", "ingest", "store", "status", "health", "members", "drain", "forget",
+           "verify", "tls", "segment", "backup", "restore resume", "token", "keep", "erase", "bucket", "alert add",
+           "standing add", "drop add"}
 # These subcommands run a different command, which has its own flags.
 DELEGATE = {"agents adopt", "members remove"}
 
