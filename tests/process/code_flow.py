@@ -29,6 +29,7 @@ class Provider(issuer.Issuer):
         self.refresh_token_bytes = 32
         self.needs_consent = False  # If true, there is no refresh token without prompt=consent.
         self.is_down = False
+        self.outage_status = 502
         self.delay = 0.0
         self.codes: dict[str, dict[str, str]] = {}
         self.refresh_tokens: set[str] = set()
@@ -64,7 +65,7 @@ class Provider(issuer.Issuer):
 
             def respond(self, status: int, body: Any, location: str = "") -> None:
                 text = b"" if outer.is_down else json.dumps(body).encode()
-                self.send_response(502 if outer.is_down else status)
+                self.send_response(outer.outage_status if outer.is_down else status)
                 self.send_header("Location", location)
                 self.send_header("Content-Length", str(len(text)))
                 self.end_headers()

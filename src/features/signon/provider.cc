@@ -96,7 +96,8 @@ oauth_result<json> parse_oauth_response(unsigned status, std::string_view body,
     return oauth_result<json>(boost::system::in_place_value, std::move(document));
   }
   oauth_error refusal{failure_named(code), "the provider responded with "};
-  if (is_outage(status) && refusal.kind != oauth_failure::slow_down) {
+  // A response without an OAuth error comes from a proxy or a maintenance page.
+  if ((is_outage(status) || code.empty()) && refusal.kind != oauth_failure::slow_down) {
     refusal.kind = oauth_failure::unreachable;
   }
   if (status == 401 && code.empty()) refusal.kind = oauth_failure::invalid_client;

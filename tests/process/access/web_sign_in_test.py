@@ -165,6 +165,24 @@ class WebSignIn(cluster.ClusterCase):
         self.assertLess(len(self.ana.headers()["Cookie"]), 4200)
         self.assertEqual(self.ana.finish(n, responses[-5]), UI)
 
+    def test_one_address_cannot_flood_the_provider_and_sessions_are_still_renewed(self) -> None:
+        n = self.start()
+        self.expired_sessions(n, 1)
+        stranger = self.visitor()
+        response = stranger.begin(n) | {"code": "wrong"}
+        pages = [stranger.copy().finish(n, response) for _ in range(250)]
+        self.assertLessEqual(sum("invalid_grant" in page for page in pages), 240)  # A new minute may have begun.
+        self.assertTrue(any("too many sign-ins" in page for page in pages))
+        self.assertEqual((self.ana.renew(n)[0], self.ana.name(n)), (200, ANA))
+
+    def test_an_error_page_from_a_proxy_before_the_provider_does_not_end_a_session(self) -> None:
+        n = self.start()
+        self.expired_sessions(n, 1)
+        self.sso.is_down, self.sso.outage_status = True, 404
+        self.assertEqual(self.ana.renew(n)[0], 503)
+        self.sso.is_down = False
+        self.assertEqual((self.ana.renew(n)[0], self.ana.name(n)), (200, ANA))
+
     def test_a_change_needs_a_matching_origin_and_the_custom_header(self) -> None:
         n = self.start()
         self.ana.sign_in(n)

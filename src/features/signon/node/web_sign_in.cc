@@ -15,6 +15,9 @@ namespace oklog::signon {
 namespace {
 
 constexpr duration trouble_remembered = std::chrono::minutes(15);
+// A sign-in takes two visits. These limits apply to each minute.
+constexpr unsigned visits_max = 600;
+constexpr unsigned address_visits_max = 120;
 
 std::string base_of(std::string_view ui_url) {
   std::string_view base = trim_right(ui_url, "/");
@@ -131,6 +134,28 @@ env::awaitable<result<>> web_sign_in::show(http::responder& out, const sign_in_f
   co_return co_await out.send(failure.status(), page);
 }
 
+// Each visit causes a request to the provider. Without a limit, an anonymous visitor could use up
+// the provider's rate limit, and the sessions of signed-in users could not be renewed.
+std::optional<sign_in_failure> web_sign_in::count_visit(const http::request& r) {
+  const boot_time now = core_.env.clock.boot();
+  if (now - visits_since_ >= std::chrono::minutes(1)) {
+    visits_since_ = now;
+    visits_ = 0;
+    visits_by_address_.clear();
+  }
+  constexpr const char* remedy = "Try again in a minute, or sign in with an oklog token.";
+  if (visits_ >= visits_max) {
+    return sign_in_failure{failure_kind::outage, "this node is receiving too many sign-ins",
+                           remedy};
+  }
+  if (++visits_by_address_[core_.auth.ip_of(r)] > address_visits_max) {
+    return sign_in_failure{failure_kind::refused, "too many sign-ins have come from your address",
+                           remedy};
+  }
+  ++visits_;
+  return std::nullopt;
+}
+
 sign_in_attempt web_sign_in::new_attempt(std::string return_link) const {
   return {random_text(),          random_text(), random_text(),
           std::move(return_link), false,         core_.env.clock.now() + attempt_age};
@@ -154,6 +179,8 @@ std::string web_sign_in::authorization_url(const provider_endpoints& endpoints,
 // Fetches the endpoints each time, so that a visitor is not sent to a provider that is down.
 env::awaitable<result<>> web_sign_in::visit_provider(const http::request& r, http::responder& out,
                                                      sign_in_attempt attempt) {
+  const auto excess = count_visit(r);
+  if (excess) co_return co_await show(out, *excess, attempt.return_link);
   auto endpoints = co_await provider_.discover();
   if (endpoints && endpoints->authorization.empty()) {
     endpoints = oauth_error{oauth_failure::misconfigured,
@@ -196,6 +223,8 @@ env::awaitable<result<>> web_sign_in::begin(const http::request& r, http::respon
 
 // Checks the parameters with which the provider sent the visitor back, other than the state.
 env::awaitable<std::optional<sign_in_failure>> web_sign_in::check_response(const http::request& r) {
+  auto excess = count_visit(r);
+  if (excess) co_return excess;
   const auto endpoints = co_await provider_.endpoints();
   if (!endpoints) co_return explain(endpoints.error(), redirect_uri_);
   const auto issuer = r.param("iss");

@@ -2,6 +2,7 @@
 // PKCE (rule K70). Loop thread only.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 
@@ -31,6 +32,7 @@ class web_sign_in {
 
  private:
   std::optional<web_session> session_in(const http::request& r) const;
+  std::optional<sign_in_failure> count_visit(const http::request& r);
   sign_in_attempt new_attempt(std::string return_link) const;
   std::string authorization_url(const provider_endpoints& endpoints,
                                 const sign_in_attempt& attempt) const;
@@ -51,6 +53,10 @@ class web_sign_in {
   bool client_accepted_ = false;  // True once the provider has accepted the redirect address.
   std::string trouble_;
   boot_time trouble_at_{};
+  // These count the steps of sign-ins in the minute since `visits_since_`, also by IP address.
+  unsigned visits_ = 0;
+  std::map<std::string, unsigned> visits_by_address_;
+  boot_time visits_since_{};
   seldom failures_;
   seldom missing_refresh_tokens_;
 };
