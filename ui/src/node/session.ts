@@ -13,7 +13,8 @@ export const sessionProblem = signal(""); // The node's reason why the last rene
 const csrfHeader = { "X-Oklog-Csrf": "1" };
 const retryMs = 5000;
 const requestMs = 60_000;
-const unfinishedMs = 3000;
+const checkMs = 3000;
+const renewalMs = 30_000; // A node may wait this long for the provider.
 const unfinishedKey = "oklog.renewing";
 
 let renewAt = Infinity;
@@ -23,9 +24,9 @@ let renewing: Promise<void> | undefined;
 async function post(route: string): Promise<Response> {
   const send = async () => {
     // Closing a tab releases its lock, so a request that it left unfinished is given time to complete.
-    const leftMs = Number(attempt(() => localStorage.getItem(unfinishedKey))) + unfinishedMs - Date.now();
-    if (leftMs > 0) await sleep(Math.min(leftMs, unfinishedMs), null);
-    attempt(() => localStorage.setItem(unfinishedKey, String(Date.now())));
+    const leftMs = Number(attempt(() => localStorage.getItem(unfinishedKey))) - Date.now();
+    if (leftMs > 0) await sleep(Math.min(leftMs, renewalMs), null);
+    attempt(() => localStorage.setItem(unfinishedKey, String(Date.now() + (Date.now() >= renewAt ? renewalMs : checkMs))));
     const response = await fetch(`../-/signin/${route}`, { method: "POST", headers: csrfHeader, keepalive: true, signal: AbortSignal.timeout(requestMs) });
     attempt(() => localStorage.removeItem(unfinishedKey));
     return response;

@@ -5,7 +5,7 @@ import { attempt, stored } from "../base/stored.ts";
 import { listen } from "../base/wait.ts";
 import { markSignedIn, missingAccess } from "../node/ask.ts";
 import { leave, showToken, whoAsks, type Guest } from "../node/login.ts";
-import { endSession, hasSession, renewSession, renewSessionIfDue, sessionExpiry, sessionName } from "../node/session.ts";
+import { endSession, hasSession, offersSignOn, renewSession, renewSessionIfDue, sessionExpiry, sessionName } from "../node/session.ts";
 
 const name = stored("oklog.guest", String, String);
 export const signedIn: ReadonlySignal<string> = name; // Empty unless a user signed in with a token.
@@ -17,11 +17,14 @@ const linkKey = "oklog.link";
 const linkCharsMax = 2000; // A node cannot fit a longer link into its cookie, so the tab keeps it instead.
 const savedLinkMarker = "#signed-in";
 
+// Another tab may have begun a session that this one does not know about.
+const mayHaveSession = async (): Promise<boolean> => hasSession() || offersSignOn();
+
 // Returns "" on success, or an untranslated error message.
 export async function signIn(token: string): Promise<string> {
   const guest = await showToken(token.trim());
   if (typeof guest === "string") return guest;
-  if (hasSession()) await endSession(); // Otherwise, changes would still be made as the previous user.
+  if (await mayHaveSession()) await endSession(); // Otherwise, changes would still be made as the previous user.
   name.value = guest.name;
   adminToken.value = ["admin", "alert"].includes(guest.may) ? token.trim() : "";
   markSignedIn();
@@ -30,7 +33,7 @@ export async function signIn(token: string): Promise<string> {
 
 // Signs out and reloads the page, so that no lines stay on screen or in memory. Returns false if the request failed.
 export async function signOut(): Promise<boolean> {
-  const hadSession = hasSession();
+  const hadSession = await mayHaveSession();
   if (hadSession && !(await endSession())) return false;
   if (!(await leave())) return false;
   name.value = "";
