@@ -161,6 +161,10 @@ env::awaitable<result<std::string>> sign_in(env::environment env, std::string ba
   auto early_lock = co_await lock_logins(env);
   if (!early_lock) co_return with_context("cannot save a sign-in", early_lock.error());
   early_lock->reset();
+  // The node chooses the client, so the user must be able to see whose token it will receive.
+  std::fprintf(stderr, "This node uses the client \"%s\" at %s.\n",
+               excerpt(settings.client_id).c_str(),
+               excerpt(settings.issuer, login_url_bytes_max).c_str());
   signon::provider provider(env, login.provider);
   auto tokens = co_await run_device_flow(env, provider, settings.scopes);
   if (!tokens) co_return login_failure(login.provider, tokens.error());

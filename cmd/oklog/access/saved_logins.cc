@@ -175,7 +175,10 @@ env::awaitable<result<saved_login>> renew_login(env::environment env, std::strin
   }
   signon::provider provider(env, login->provider);
   auto tokens = co_await provider.renew(login->refresh_token);
-  if (!tokens && tokens.error().kind != signon::oauth_failure::invalid_grant) {
+  // Providers use several codes for a token that they will never accept, not only invalid_grant.
+  using enum signon::oauth_failure;
+  const auto kind = tokens ? other : tokens.error().kind;
+  if (kind != invalid_grant && kind != access_denied && kind != other) {
     co_return fail(errc::unavailable,
                    excerpt(login->provider.issuer) + ": " + tokens.error().message);
   }
