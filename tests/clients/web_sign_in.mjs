@@ -46,12 +46,15 @@ console.log(JSON.stringify({ issuer, front }));
 
 const { nodes, token } = await json(process.stdin);
 const turns = new Map();
+let lastRenewingNode;
+// Sends requests to the nodes in turn, but never lets the same node perform two renewals in a row.
 balancer.on("request", (req, res) => {
   const kind = req.url.startsWith("/-/signin") ? "signin" : "other";
   turns.set(kind, (turns.get(kind) ?? 0) + 1);
-  const node = nodes[turns.get(kind) % nodes.length];
+  const candidates = nodes.filter((one) => kind === "other" || one !== lastRenewingNode);
+  const node = candidates[turns.get(kind) % candidates.length];
   const forwarded = request(`http://${node}${req.url}`, { method: req.method, headers: req.headers, agent: false }, (response) => {
-    if (req.url === "/-/signin/renew" && response.headers["set-cookie"]) seen.renewingNodes.add(node);
+    if (req.url === "/-/signin/renew" && response.headers["set-cookie"]) seen.renewingNodes.add((lastRenewingNode = node));
     res.writeHead(response.statusCode, response.headers).flushHeaders();
     response.on("error", () => res.destroy()).pipe(res);
   });

@@ -190,15 +190,16 @@ class WebSignIn(cluster.ClusterCase):
         self.assertEqual(self.ana.request(n, "POST", "/-/drain?cancel", page)[1]["X-Oklog-Refusal"], "needs_admin")
         self.sso.groups = ["sre"]
         self.ana.sign_in(n)
+        incomplete: list[dict[str, str]] = [{}, {"Origin": page["Origin"]}, {"X-Oklog-Csrf": "1"}]
         others = [page | {"Origin": origin} for origin in ("https://other.example.com", "http://logs.example.com", "null")]
         for method, target in (("POST", "/-/drain?cancel"), ("DELETE", "/documents/search/tea"), ("POST", "/-/signin/renew"),
                                ("POST", "/-/signin/end")):
-            for headers in ({}, {"Origin": page["Origin"]}, {"X-Oklog-Csrf": "1"}, *others):
+            for headers in incomplete + others:
                 self.assertIn(self.ana.request(n, method, target, headers)[0], (401, 403), (target, headers))
         self.assertEqual(self.ana.request(n, "POST", "/-/drain?cancel", page)[0], 200)
         self.assertEqual(self.ana.request(n, "GET", "/store/_roster", page)[0], 401)
-        status, headers, _ = self.ana.request(n, "POST", "/-/login", page)
-        self.assertEqual((status, headers["Set-Cookie"]), (200, None))
+        status, received, _ = self.ana.request(n, "POST", "/-/login", page)
+        self.assertEqual((status, received["Set-Cookie"]), (200, None))
 
     def test_an_open_line_does_not_let_a_browser_make_changes(self) -> None:
         n = self.start({"-access": self.private_file("open", ACCESS + "everyone admin * open\n")})
@@ -212,7 +213,7 @@ class WebSignIn(cluster.ClusterCase):
         self.sso.groups, self.sso.delay = ["sre"], 0.3
         tabs = [self.ana.copy() for _ in range(4)]
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            self.assertEqual([status for status, _ in pool.map(lambda tab: tab.renew(b), tabs)], [200] * 4)
+            self.assertEqual([status for status, _ in pool.map(Visitor.renew, tabs, [b] * 4)], [200] * 4)
         self.assertEqual((self.ana.renew(b)[0], self.ana.renew(a)[0], self.sso.renewals), (200, 200, 1))
         self.assertEqual(json.loads(self.ana.request(a, "GET", "/-/login")[2])["may"], "admin")
 
@@ -291,8 +292,9 @@ class WebSignIn(cluster.ClusterCase):
     def test_the_settings_name_a_public_client_whose_tokens_are_accepted(self) -> None:
         expected = {"issuer": self.sso.url, "scopes": "openid profile email"}
         no_secret, cli = {"-oidc.client-secret-file": ""}, {"-oidc.cli-client-id": "cli"}
-        for changes, client, web in (({}, "", True), (no_secret, CLIENT, True),
-                                     (no_secret | cli | {"-oidc.client-id": ""}, "cli", False)):
+        cases: list[tuple[dict[str, str], str, bool]] = [
+            ({}, "", True), (no_secret, CLIENT, True), (no_secret | cli | {"-oidc.client-id": ""}, "cli", False)]
+        for changes, client, web in cases:
             n = self.start(changes)
             self.assertEqual(json.loads(n.get("/-/signin/settings")[2]), expected | {"cli_client_id": client, "web": web})
             token = issuer.bearer(self.sso.token(ANA, ["sre"], aud=client))

@@ -150,8 +150,8 @@ class Rendered(ChartCase):
     def test_the_chart_passes_the_clients_for_signing_in_to_the_nodes_and_mounts_the_secret(self) -> None:
         values = "access: {secret: a, agentSecret: b}\noidc: {issuer: a, clientId: web, clientSecret: s, cliClientId: cli}"
         container = self.pods(values)["oklog"]["containers"][0]
-        self.assertLessEqual({"-oidc.client-id=web", "-oidc.cli-client-id=cli", "-oidc.client-secret-file=/etc/oklog-oidc/secret"},
-                             set(container["args"]))
+        expected = {"-oidc.client-id=web", "-oidc.cli-client-id=cli", "-oidc.client-secret-file=/etc/oklog-oidc/secret"}
+        self.assertLessEqual(expected, set(container["args"]))
         self.assertIn("/etc/oklog-oidc", [mount["mountPath"] for mount in container["volumeMounts"]])
 
     def test_oklog_accepts_all_flags_that_the_chart_generates(self) -> None:
