@@ -34,7 +34,8 @@ class ConfigFile(oklog.Case):
         self.assertEqual(oklog.run("tls", certificates, "localhost").returncode, 0)
         cluster = oklog.free_address()
         files = {"access": "everyone admin * open\n", "cluster.keyring": base64.b64encode(b"k" * 32).decode(),
-                 "ingest.fluent-key": "tea is green\n", "bucket.keys": "aws_access_key_id = a\naws_secret_access_key = b\n"}
+                 "ingest.fluent-key": "tea is green\n", "bucket.keys": "aws_access_key_id = a\naws_secret_access_key = b\n",
+                 "oidc.client-secret-file": "tea is black\n"}
         values = {name: self.private_file(name, text) for name, text in files.items()}
         values.update({name: "tcp://127.0.0.1:0" for name in (
             "api", "ingest.fast", "ingest.durable", "ingest.fluent", "ingest.otlp")})
@@ -48,6 +49,7 @@ class ConfigFile(oklog.Case):
                 "tls.ca": certificates + "/ca.crt", "tls.cert": certificates + "/localhost.crt",
                 "tls.key": certificates + "/localhost.key", "ui.url": "http://localhost:7650", "store.columns": "off",
                 "oidc.issuer": "https://127.0.0.1:1", "oidc.audience": "oklog", "oidc.ca": certificates + "/ca.crt",
+                "oidc.client-id": "oklog-web", "oidc.cli-client-id": "oklog-cli", "oidc.scopes": "groups",
                 "bucket": "s3://logs/tea", "bucket.endpoint": "https://127.0.0.1:1", "bucket.region": "eu-west-1",
                 "bucket.style": "path", "bucket.ca": certificates + "/ca.crt", "bucket.proxy": "http://127.0.0.1:1",
                 "bucket.sse": "aws:kms", "bucket.sse-key": "alias/tea"}
