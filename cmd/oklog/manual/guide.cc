@@ -31,7 +31,7 @@ constexpr command_guide command_guides[] = {
               "instead of the stored lines.",
      .groups = {{"SELECT LINES", "from to where search q not i regex topic list"},
                 {"SEARCH FILES OR A CASE", "files case"},
-                {"OUTPUT", "n f sort C H o fields json lines"},
+                {"OUTPUT", "n f sort m C H o fields json lines"},
                 {"COUNT", "c top every calc by"}}},
     {.verb = "stream",
      .examples = R"(
@@ -188,7 +188,9 @@ constexpr command_guide command_guides[] = {
                 {"RECEIVE", "ingest.syslog ingest.otlp ingest.fluent mask strip-color"},
                 {"STORE", "store.path ingest.path store.segment-retain bucket bucket.keep"},
                 {"NETWORK AND CLUSTER", "listen api peer site cluster.keyring"},
-                {"ACCESS CONTROL", "access oidc.issuer oidc.client-id"}}},
+                {"ACCESS CONTROL",
+                 "access ui.url oidc.issuer oidc.client-id oidc.client-secret-file "
+                 "oidc.cli-client-id"}}},
     {.verb = "ingest",
      .examples = R"(
   oklog ingest -peer store-1 -peer store-2  # run an ingester and join a cluster
