@@ -89,7 +89,8 @@ class Sorting(cluster.ClusterCase):
         self.assertEqual(self.attempt(*store, "-case", "slow", "-sort", "n", "-m", "1")[0], text([REQUESTS[11990]]))
         for node in nodes:
             node.stop()
-        self.check_source("-files", self.where + "/n?")
+        # The directories also hold the audit log of the case.
+        self.check_source("-topic", "default", *(word for node in nodes for word in ("-files", node.where)))
 
     def test_lines_in_a_small_text_block_are_fetched_by_their_exact_ids(self):
         node = self.node(*oklog.QUICK).start()
