@@ -3,6 +3,7 @@
 
 #include "node/some_nodes.h"
 #include "oklog/base/json.h"
+#include "oklog/base/text.h"
 #include "oklog/cluster/abilities.h"
 
 namespace oklog::node_test::cluster_sort_tests {
@@ -40,15 +41,20 @@ struct sorting_nodes : some_nodes {
 
   // Checks the lines of a sorted result, and returns its summary.
   json check_sorted(std::size_t node, std::size_t limit) {
-    const answer got = get(node, sorted + "&summary=1&format=raw&limit=" + std::to_string(limit));
+    const answer got = get(node, sorted + "&summary=1&format=json&limit=" + std::to_string(limit));
     std::string expected;
     for (auto line = fastest.begin(); line != fastest.end() && limit-- > 0; ++line) {
       expected += line->second + "\n";
     }
-    const std::size_t begin = got.body.find_first_not_of('\n');
-    const std::size_t end = got.body.find("{\"coverage\"");
-    CHECK(got.body.substr(begin, end - begin) == expected);
-    return parse_json(got.body.substr(end));
+    std::string lines;
+    json summary;
+    for (const std::string_view text : split(got.body, '\n')) {
+      const json row = parse_json(text);
+      if (row.contains("coverage")) summary = row;
+      if (row.contains("line")) lines.append(text_in(row, "line")).append("\n");
+    }
+    CHECK(lines == expected);
+    return summary;
   }
 
   const std::string sorted = "/store/sorted" + always + "&sort=took:asc";
