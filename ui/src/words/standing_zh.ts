@@ -67,6 +67,8 @@ export const standingZh: Record<string, string> = {
   "(A token with the “alert” permission also works.)": "（也可使用具有 alert 权限的令牌。）",
   "Allowed receivers: {names}. Leave empty to show the alert only here": "可用的接收方：{names}。留空则仅在本页显示",
   "This token cannot make this change. Enter an admin token:": "此令牌无权修改。需要管理员的令牌：",
+  "Your account's groups do not have permission to make this change. Ask an administrator for access, or enter an admin token.":
+    "你的账号所在的组无权进行此修改。请向管理员申请权限，或输入管理员令牌。",
   "Saving requires an admin token. It is kept only until you close or reload this page.":
     "保存需要管理员令牌。令牌仅保留到关闭或刷新本页为止。",
 

@@ -142,6 +142,27 @@ test("standing: a search can be previewed and saved as an alert, using an admin 
   await w.close(/status of 40[13]/);
 });
 
+test("standing: a user of single sign-on is told that their groups lack the permission, and can still see Save", async () => {
+  answerLines();
+  mock.tokens.add("oklog_ops", { name: "ops", may: "admin" });
+  mock.tokens.byAddress = { name: "rita", may: "read" };
+  const w = await Watched.open(browser, home, { viewport: { width: 1366, height: 768 } });
+  await w.page.route("**/-/login", (route) => route.fulfill({ json: { needs_token: true, name: "rita", may: "read", session: true } }));
+  await w.page.route("**/-/signin/renew", (route) => route.fulfill({ json: { name: "rita", renew_in_ms: 600_000, expires: 1 } }));
+  await w.page.goto(home + "?q=out+of+tea");
+  await w.page.getByRole("button", { name: "Alert me" }).click();
+  await w.text(".preview", /This alert would have fired/);
+  const save = w.page.getByRole("button", { name: "Save", exact: true });
+  await save.click();
+  await w.text(".refusal", /^Your account's groups do not have permission.*Ask an administrator/);
+  const [button, dialog] = [(await save.boundingBox())!, (await w.page.locator("dialog").boundingBox())!];
+  assert.ok(button.y + button.height <= dialog.y + dialog.height, "Save is inside the dialog");
+  await w.page.getByLabel(/admin token/).fill("oklog_ops");
+  await save.click();
+  await w.text("dialog h3", /^out-of-tea$/);
+  await w.close(/status of 40[13]/);
+});
+
 test("standing: conflicting edits to a rule show both versions, and removing an output requires confirmation", async () => {
   mock.holds(...sample);
   const w = await Watched.open(browser, home + "?q=declined");

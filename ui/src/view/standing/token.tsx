@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { SaveResult } from "../../node/documents.ts";
 import { said } from "../../node/said.ts";
+import { sessionName, sessionProblem } from "../../node/session.ts";
 import type { DocumentKind } from "../../node/standing.ts";
 import { asksToken, typedToken } from "../../state/changes.ts";
 import { useGuest } from "../../state/loaded.ts";
@@ -38,13 +39,17 @@ function AdminToken({ refused, forAlert }: { refused?: { shown: boolean }; forAl
     if (!refused) return;
     field.current!.value = "";
     field.current!.focus();
+    field.current!.closest(".decide")?.scrollIntoView({ block: "nearest" }); // The prompt pushes the buttons down.
   }, [refused]);
+  const lacksGroup = refused && sessionName.value && !sessionProblem.value;
   return (
     <p>
       <label for="admin" class={refused?.shown ? "error" : ""}>
         {refused?.shown
           ? t("This token cannot make this change. Enter an admin token:")
-          : t("Saving requires an admin token. It is kept only until you close or reload this page.")}
+          : lacksGroup
+            ? t("Your account's groups do not have permission to make this change. Ask an administrator for access, or enter an admin token.")
+            : t("Saving requires an admin token. It is kept only until you close or reload this page.")}
         {forAlert && ` ${t("(A token with the “alert” permission also works.)")}`}
       </label>
       <input
