@@ -325,3 +325,13 @@ test("changes: the Services tab shows the trend of a busy service's errors on a 
   assert.ok((await bars.boundingBox())!.height >= 20);
   await w.close();
 });
+
+test("changes: in the Services tab, the row of a service without lines opens the lines of its finding", async () => {
+  const w = await openWith(five);
+  mock.histogram = (_p, res) => json(res, { from_ms: Date.parse(from), width_ms: 3_600_000, total: 1, counts: [1], by: { values: { "web,error": [1] }, none: [0] } });
+  await w.page.getByRole("button", { name: "Services" }).click();
+  await w.page.locator("#services").getByRole("button", { name: "a", exact: true }).click();
+  await w.page.waitForURL(/typed=declined&/);
+  assert.equal(new URL(w.page.url()).searchParams.get("extract"), finding("a").show.extract);
+  await w.close();
+});

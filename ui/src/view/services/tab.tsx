@@ -85,8 +85,10 @@ function ServiceRow({ name, levels: of, lines, errors, findings, shorten }: Serv
   const byLevel = joined(...levels.map((level) => of[level] && `${levelName(level)} ${number(sum(of[level]))}`));
   // The errors get a scale of their own, because they are too few to show a trend beside a busy service's other lines.
   const errorCounts = (of.error ?? of.fatal ?? []).map((_, i) => (of.error?.[i] ?? 0) + (of.fatal?.[i] ?? 0));
+  // A finding can be about a service that has no lines of its own, such as a unit whose crash systemd logged.
+  const open = () => (lines === 0 && findings[0] ? openLines(findings[0], shownReport.value!) : showLines(name));
   return (
-    <tr onClick={(e) => (e.target as Element).closest("button:not(th *)") ?? showLines(name)}>
+    <tr onClick={(e) => (e.target as Element).closest("button:not(th *)") ?? open()}>
       <th scope="row"><Button title={name}>{name ? <Name text={name} shorten={shorten} /> : <i>{t("no service")}</i>}</Button></th>
       <td class="volume" title={byLevel}><Volume of={of} /></td>
       <td class="amount">{number(lines)}</td>
