@@ -11,6 +11,10 @@ import { plainView, readView, viewError, writeView, type View } from "./view.ts"
 export const windows = ["5m", "15m", "1h", "3h", "6h", "12h", "1d", "3d", "7d"] as const;
 export type Window = (typeof windows)[number];
 
+// Selects the sources from which a line's surrounding lines are loaded.
+const scopes = ["source", "host", "everything"] as const;
+export type Scope = (typeof scopes)[number];
+
 export interface Search {
   typed: string; // the text in the search box, which only the node can parse
   exactCase: boolean; // of the typed words
@@ -27,6 +31,7 @@ export interface Search {
   to: string; // empty: now
   columns: readonly string[]; // fields that are shown as columns
   line: string; // the ULID of a marked line around which the page opens, or empty
+  around?: Scope; // Set if the marked line is shown with its surrounding lines.
   live: boolean;
   view: View;
 }
@@ -95,6 +100,7 @@ export function toAddress(s: Search): string {
   if (s.newest) p.set("order", "desc");
   for (const name of s.columns) p.append("column", name);
   if (s.line) p.set("line", s.line);
+  if (s.line && s.around) p.set("around", s.around);
   if (s.live) p.set("live", "true");
   writeView(p, s.view);
   if (s.window === "absolute") {
@@ -144,6 +150,9 @@ export function fromAddress(queryString: string, now = Date.now()): FromAddress 
   s.conditions = conditionsOf(p);
   s.columns = p.getAll("column");
   s.line = p.get("line") ?? "";
+  const around = p.get("around");
+  if (scopes.includes(around as Scope)) s.around = around as Scope;
+  else if (around !== null) error = t("This link has an invalid {name}={value}. Use one of {known}.", { name: "around", value: around, known: scopes.join(", ") });
   s.live = yes("live");
   s.view = readView(p);
   error ||= viewError(p);

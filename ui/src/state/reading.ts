@@ -2,14 +2,11 @@
 
 import { signal } from "@preact/signals";
 import { fieldIs, type Condition } from "../search/condition.ts";
-import { emptySearch, type Search } from "../search/search.ts";
+import { emptySearch, type Scope, type Search } from "../search/search.ts";
 import { knownValue } from "./line_values.ts";
 import type { Line } from "./lines.ts";
 import { Results, type Side } from "./results.ts";
 import { sourceConditions, SourceResults } from "./source_results.ts";
-
-// Selects the sources from which a line's surrounding lines are loaded.
-export type Scope = "source" | "host" | "everything";
 
 const dayMs = 86_400_000;
 const aroundRows = { first: 20, next: 10 }; // Load ten lines on each side.

@@ -27,8 +27,14 @@ export class SortedResults extends Results {
   }
   override follow(): void {}
 
-  protected override open(): Promise<Outcome> {
-    return this.page();
+  // A link may point to a line that the sender reached with "Load more".
+  protected override async open(): Promise<Outcome> {
+    const { line } = this.search;
+    for (;;) {
+      const outcome = await this.page();
+      const hasMore = !this.closed && this.ends.newer.value === "open" && this.sortedLines.length < sortedLinesMax;
+      if (!line || !hasMore || this.sortedLines.some((l) => l.ulid === line)) return outcome;
+    }
   }
 
   protected override async page(): Promise<Outcome> {

@@ -135,6 +135,38 @@ test("columns: a field can be added as a column without collapsing the line, and
   await w.close();
 });
 
+test("link: a link to a sorted line keeps the order, even if the line is not on the first page", async () => {
+  mock.holds(...numbered(200, (i) => `job ${i} took=${i}ms`));
+  const w = await Watched.open(browser, `${home}?q=&column=took&sort=took`);
+  await button(w, "Load more").click();
+  await w.text(".sorted", /^200 lines sorted/);
+  await w.page.locator("#list").press("End");
+  await w.page.getByText("job 3", { exact: true }).click();
+  await button(w, "Copy link").waitFor();
+  await w.page.goto(await copied(w, "Copy link"));
+  await w.text(".sorted", /^200 lines sorted by took/);
+  await w.text('[aria-rowindex="198"][aria-selected="true"] .line', /^job 3$/);
+  await w.close();
+});
+
+test("link: a link to a line shows the surrounding lines that its sender saw", async () => {
+  mock.holds(...numbered(400, (i) => `job ${i} ${i % 5 ? "done" : "failed"}`).map((l) => ({ ...l, time: "2026-11-21T03:04:10.678Z" })));
+  const w = await Watched.open(browser, `${home}?q=failed&from=2026-11-21T03:00:00Z`);
+  await w.page.getByText("job 350 failed").click();
+  await button(w, "Surrounding lines").click();
+  await button(w, "All sources").click();
+  await w.page.goto(await copied(w, "Copy link"));
+  await w.text(".near:last-child", /job 351 done.*job 360 failed/);
+  await w.text('.which [aria-pressed="true"]', /^All sources$/);
+  const [list, line] = [(await w.page.locator("#list").boundingBox())!, (await w.page.locator(".around .own").boundingBox())!];
+  const offCentre = line.y + line.height / 2 - list.y - list.height / 2;
+  assert.ok(Math.abs(offCentre) < 22, `${offCentre} px`);
+  await w.ask("done");
+  await w.page.waitForURL(/done/);
+  assert.doesNotMatch(w.page.url(), /around=/);
+  await w.close();
+});
+
 test("sorting: a link keeps the order, omitted lines are counted, downloads are sorted, and Live ends the sorting", async () => {
   mock.holds(...["took=5", "took=1", "took=never", "idle", "idle"].map((line) => ({ line })));
   const w = await Watched.open(browser, `${home}?q=&column=took&sort=took:asc`);

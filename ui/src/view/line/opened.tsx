@@ -4,8 +4,8 @@ import type { JSX } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { localTime } from "../../search/clock.ts";
 import { withFixedTimes } from "../../search/range.ts";
-import { toAddress } from "../../search/search.ts";
-import { withSort } from "../../search/sort.ts";
+import { toAddress, type Scope } from "../../search/search.ts";
+import { sortOf, withSort } from "../../search/sort.ts";
 import type { Line } from "../../state/lines.ts";
 import { results } from "../../state/page.ts";
 import { searchAround } from "../../state/reading.ts";
@@ -25,7 +25,8 @@ import { idLinks } from "./id_link.tsx";
 const firstChars = 8 * 1024; // The number of characters that are rendered in the first frame.
 const shownChars = 32 * 1024; // The number of characters rendered in the next frame, and added on each request for more.
 
-export function Opened({ line }: { line: Line }): JSX.Element {
+// `around` is set while the list shows surrounding lines next to this line.
+export function Opened({ line, around }: { line: Line; around?: Scope }): JSX.Element {
   const marks = useMarks(line.line);
   const text = withoutCr(line.line);
   const fields = useMemo(() => fieldsOf(text), [text]);
@@ -37,7 +38,7 @@ export function Opened({ line }: { line: Line }): JSX.Element {
       <div class="facts">
         <b><LineText text={joined(localTime(line.time).time, line.level, line.service)} /></b>
         <CopyButton text={() => line.line}>{t("Copy line")}</CopyButton>
-        <CopyButton text={() => linkTo(line)}>{t("Copy link")}</CopyButton>
+        <CopyButton text={() => linkTo(line, around)}>{t("Copy link")}</CopyButton>
       </div>
       {cause && <p class="cause">{t("caused by")} <LineText text={cause} /></p>}
       {inField && <Whole text={inField} marks={stackMarks} />}
@@ -54,11 +55,12 @@ export function Opened({ line }: { line: Line }): JSX.Element {
 }
 
 // Returns a link that opens these results with an absolute time range and this line highlighted. A surrounding line
-// may not match the search, so its link shows the lines from its source instead.
-function linkTo(line: Line): string {
+// may not match the search, so its link searches the sources of the surrounding lines instead.
+function linkTo(line: Line, around: Scope | undefined): string {
   const shown = results.value;
-  const here = shown.lines.all.includes(line) ? withFixedTimes(shown.search, shown.covered()) : searchAround(line, "source");
-  const linked = { ...withSort(here, ""), line: line.ulid };
+  const isMatch = shown.lines.all.includes(line);
+  const here = isMatch ? { ...withFixedTimes(shown.search, shown.covered()), around } : searchAround(line, around ?? "source");
+  const linked = { ...(sortOf(shown.search) ? here : withSort(here, "")), line: line.ulid };
   return new URL(toAddress(linked) + reportSuffix(linked), location.href).href;
 }
 

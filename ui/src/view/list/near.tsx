@@ -2,9 +2,10 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
+import type { Scope } from "../../search/search.ts";
 import { knownValue } from "../../state/line_values.ts";
 import type { Line } from "../../state/lines.ts";
-import type { Around, Reading, Scope } from "../../state/reading.ts";
+import type { Around, Reading } from "../../state/reading.ts";
 import type { Side } from "../../state/results.ts";
 import { t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";

@@ -24,18 +24,19 @@ export function LinePanel({ line, rows, reading }: { line: Line; rows: Rows; rea
   useLayoutEffect(() => () => queueMicrotask(keepFocus), []);
   const close = () => (reading.opened.value = undefined);
   useChange(() => narrow.value && close(), [rows.results.search.columns]); // The panel would hide the new column.
+  const around = reading.around.value.get(reading.active.value!);
   const icon = (sign: string, name: string, act: () => unknown) => <Button class="icon" aria-label={name} title={name} onClick={act}>{sign}</Button>;
   return (
     <section id="line" ref={self} tabindex={-1} aria-label={t("Line details")} data-key={line.key}>
       <div class="facts">
-        <Button aria-pressed={reading.around.value.has(reading.active.value!)} onClick={() => toggleAround(rows, reading)}>
+        <Button aria-pressed={around !== undefined} onClick={() => toggleAround(rows, reading)}>
           {t("Surrounding lines")}
         </Button>
         {icon("↑", t("Previous line"), () => move("ArrowUp", rows, reading))}
         {icon("↓", t("Next line"), () => move("ArrowDown", rows, reading))}
         {icon("×", t("Close the details"), close)}
       </div>
-      <Opened key={line.key} line={line} />
+      <Opened key={line.key} line={line} around={around?.scope} />
       {!narrow.value && <PanelEdge />}
     </section>
   );

@@ -94,7 +94,10 @@ export function usePlace(rows: Rows, reading: Reading): () => void {
     const { at: ulid = results.search.line, offset } = results.start;
     const row = rows.find((l) => l.ulid === ulid);
     if (results.phase.value === "searching" || row < 0) return;
-    if (ulid === results.search.line) reading.active.value = rows.at(row).key;
+    if (ulid === results.search.line) {
+      reading.active.value = rows.at(row).key;
+      if (results.search.around) reading.look(rows.at(row), results.search.around);
+    }
     if (offset === undefined) virtual.scrollToIndex(row, { align: "center" });
     else virtual.scrollToOffset((virtual.getOffsetForIndex(row, "start")?.[0] ?? 0) - offset);
   }, [results.phase.value]);
