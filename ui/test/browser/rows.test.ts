@@ -135,6 +135,15 @@ test("columns: a field can be added as a column without collapsing the line, and
   await w.close();
 });
 
+test("columns: a click in the middle of a short heading sorts the rows", async () => {
+  mock.holds(...numbered(3, (i) => `job ${i} bytes=${i}`));
+  const w = await Watched.open(browser, `${home}?q=&column=bytes`);
+  await w.text("#count", /^3 lines$/);
+  await w.page.getByRole("columnheader", { name: "bytes" }).click();
+  assert.match(w.page.url(), /column=bytes&sort=bytes/);
+  await w.close();
+});
+
 test("link: a link to a sorted line keeps the order, even if the line is not on the first page", async () => {
   mock.holds(...numbered(200, (i) => `job ${i} took=${i}ms`));
   const w = await Watched.open(browser, `${home}?q=&column=took&sort=took`);
