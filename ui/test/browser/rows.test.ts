@@ -176,6 +176,19 @@ test("link: a link to a line shows the surrounding lines that its sender saw", a
   await w.close();
 });
 
+test("rows: in a narrow list beside the panel, a service keeps the word that distinguishes it", async () => {
+  const words = ["travel", "travel2", "contacts", "preserve"];
+  const time = new Date().toISOString();
+  mock.holds(...words.map((word) => ({ time, line: "no seats left", fields: { level: "error", service_name: `ts-${word}-service` } })));
+  const w = await Watched.open(browser, home, { viewport: { width: 820, height: 768 } });
+  await w.page.locator(".row .time").first().click();
+  await w.text("#line .whole", /no seats/);
+  const visible = await w.page.locator(".row .topic").evaluateAll((cells) =>
+    cells.map((cell) => cell.scrollWidth <= cell.clientWidth && [...cell.childNodes].map((n) => (n instanceof Element ? "…" : n.textContent)).join("")));
+  assert.deepEqual(visible, words.map((word) => `ts-${word}…`));
+  await w.close();
+});
+
 test("sorting: a link keeps the order, omitted lines are counted, downloads are sorted, and Live ends the sorting", async () => {
   mock.holds(...["took=5", "took=1", "took=never", "idle", "idle"].map((line) => ({ line })));
   const w = await Watched.open(browser, `${home}?q=&column=took&sort=took:asc`);

@@ -23,6 +23,7 @@ export interface Look {
   headed: boolean; // True if the user has chosen columns, in which case all columns have headings.
   columns: readonly (Column & { shorten: Shortener })[]; // The columns between the time and the text.
   chars: number; // The number of characters of a line's text that are visible.
+  isCramped?: boolean; // True if the list is narrow because the panel is open beside it.
   wrap?: boolean;
   follows?: boolean; // True if the lines belong to a single request.
   since?: number; // The time of that request's first line, once the line has been loaded.
@@ -35,6 +36,7 @@ const elapsedWidth = "  +119 min".length;
 const crampedChars = 110;
 const gap = 2;
 const textWidth = { chars: 42, share: 0.5 }; // The columns shrink to leave the smaller of these widths to the text.
+const shareBesidePanel = 0.35; // The panel shows the whole text, so the list leaves more space to the names.
 const suffixWidth = "…k2xq7".length;
 const phone = { scale: 13 / 11, gap: 1.5 }; // On a phone, the columns have a smaller font and gap. This must match list.css.
 const edges = 4; // The combined padding on both sides of a row, in characters.
@@ -58,19 +60,20 @@ export function useLook(results: Results, reading: Reading, across: number): Loo
     ["level", serviceField, ...chosen].includes(name) || (name !== "topic" && [...reading.around.value.values()].some((a) => a.hasSeveral(name)));
   const columns = columnsFor(chosen, widths, raw).filter(({ name }) => !isCramped || staysVisible(name));
   return useMemo(() => {
-    const fitted = narrowed(columns, across, timeWidth(dated, since)).map((c) => ({ ...c, shorten: widths.shortener(c.name, c.width) }));
+    const share = isCramped ? shareBesidePanel : textWidth.share;
+    const fitted = narrowed(columns, across, timeWidth(dated, since), share).map((c) => ({ ...c, shorten: widths.shortener(c.name, c.width) }));
     const others = fitted.reduce((sum, c) => sum + c.width + gap, timeWidth(dated, since) + gap);
     const chars = Math.max(20, across - edges - (narrow.value ? 0 : others)); // Phones put columns above the text.
-    return { dated, raw, headed: chosen.length > 0, columns: fitted, chars, wrap, follows, since };
-  }, [dated, raw, wrap, follows, since, chosen, JSON.stringify(columns.map((c) => [c, widths.distinct(c.name)])), across, narrow.value]);
+    return { dated, raw, headed: chosen.length > 0, columns: fitted, chars, isCramped, wrap, follows, since };
+  }, [dated, raw, wrap, follows, since, chosen, JSON.stringify(columns.map((c) => [c, widths.distinct(c.name)])), across, narrow.value, isCramped]);
 }
 
 // Narrows the columns until the text has enough space. The style sheet could do that too, but names can only be
 // shortened properly if their width is known.
-function narrowed(wanted: readonly Column[], across: number, time: number): Column[] {
+function narrowed(wanted: readonly Column[], across: number, time: number, textShare: number): Column[] {
   const columns = wanted.map((c) => ({ ...c }));
   const gaps = (columns.length + 1) * (narrow.value ? phone.gap : gap);
-  const row = narrow.value ? across * phone.scale : across - Math.min(textWidth.chars, (across - edges) * textWidth.share);
+  const row = narrow.value ? across * phone.scale : across - Math.min(textWidth.chars, (across - edges) * textShare);
   const excess = columns.reduce((sum, c) => sum + c.width, edges + time + gaps) - row;
   // A pod's name usually repeats the service's, so all but its suffix gives way first.
   const pod = columns.some((c) => c.name === serviceField) && columns.find((c) => podLabels.includes(c.name));
@@ -94,8 +97,8 @@ function columnsFor(chosen: readonly string[], widths: Widths, raw: boolean): Co
 }
 
 // Returns the value for grid-template-columns. The columns shrink first so that the text stays visible.
-export function tracksOf({ dated, since, columns }: Look): string {
-  const text = narrow.value ? "minmax(0, 1fr)" : "minmax(min(36ch, 42%), 1fr)";
+export function tracksOf({ dated, since, columns, isCramped }: Look): string {
+  const text = narrow.value ? "minmax(0, 1fr)" : `minmax(min(36ch, ${isCramped ? 33 : 42}%), 1fr)`;
   return [`${timeWidth(dated, since)}ch`, ...columns.map((c) => `minmax(0, ${c.width}ch)`), text].join(" ");
 }
 
