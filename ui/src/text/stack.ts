@@ -31,6 +31,7 @@ const cause = /(?:^[Cc]aused by:| --->|\[cause\]:) (.+?)(?= --->|$)/gm;
 const belowBox = /^╰.*\r?\n(\w.*)/gm; // Python's Rich draws a box around the frames, and prints the exception below it.
 const errorName = /^(err|error|exception)(\.message)?$/;
 const thrownChars = 300;
+const messageChars = 4096;
 const innermost = 2; // This many innermost frames of each exception are always shown.
 const packagesMax = 5; // For each exception, the first frame of up to this many packages is shown.
 
@@ -50,6 +51,12 @@ export function stackOf(line: string, fields: readonly Field[]): Stack | undefin
     if (inner) return { ...inner, field: name };
   }
   return undefined;
+}
+
+// Spring puts the cause of a failed request at the end of a long message, which is always the same until then.
+export function nestedException(message: string): string | undefined {
+  const nested = message.includes("] with root cause") && /^.*; nested exception is (.+)\] with root cause/.exec(message.slice(0, messageChars));
+  return nested ? withoutPackage(nested[1]!) : undefined;
 }
 
 function thrownIn(text: string, frames: readonly RegExpExecArray[]): (string | undefined)[] {

@@ -189,6 +189,15 @@ test("rows: in a narrow list beside the panel, a service keeps the word that dis
   await w.close();
 });
 
+test("rows: the cause at the end of Spring's message about a failed request is shown below the message", async () => {
+  const cause = "IllegalStateException: No instances available for tea";
+  const start = "Servlet.service() for servlet [dispatcherServlet] in context with path [] threw exception";
+  mock.holds({ line: `${start} [Request processing failed; nested exception is java.lang.${cause}] with root cause` });
+  const w = await Watched.open(browser, home);
+  assert.equal(await w.text(".row .thrown", /./), `caused by ${cause}`);
+  await w.close();
+});
+
 test("sorting: a link keeps the order, omitted lines are counted, downloads are sorted, and Live ends the sorting", async () => {
   mock.holds(...["took=5", "took=1", "took=never", "idle", "idle"].map((line) => ({ line })));
   const w = await Watched.open(browser, `${home}?q=&column=took&sort=took:asc`);

@@ -15,7 +15,7 @@ import { cut, LineText, type Decorator } from "../../text/line_view.tsx";
 import { Name } from "../../text/name.tsx";
 import { overlaps, union } from "../../text/ranges.ts";
 import { readable } from "../../text/readable.ts";
-import { stackOf, type Stack } from "../../text/stack.ts";
+import { nestedException, stackOf, type Stack } from "../../text/stack.ts";
 import { reach, withoutCr } from "../../text/visible.ts";
 import { measured } from "../../words/quantities.ts";
 import { lineCount, number, t } from "../../words/words.ts";
@@ -54,6 +54,9 @@ function draw(line: Line, marks: readonly number[], look: Look): JSX.Element {
   const arranges = !look.raw && text.length <= (/(\n|\\n)(\s|\\t)/.test(text.slice(0, arrangedChars)) ? stackChars : arrangedChars);
   const fields = arranges || look.headed ? fieldsOf(text) : [];
   const shown = (arranges && arranged(line, fields, marks, look)) || { text, marks, quietFrom: text.length };
+  const message = shown.text.slice(0, shown.quietFrom);
+  const showsException = look.raw || look.wrap || shown.stack?.thrown.some((one) => !message.includes(one));
+  const nested = !showsException && nestedException(message);
   const origin = [line.topic, ...(line.labels ?? []).map(([name, value]) => `${name}=${value}`)].join("\n");
   return (
     <>
@@ -76,9 +79,10 @@ function draw(line: Line, marks: readonly number[], look: Look): JSX.Element {
           </div>
         );
       })}
-      <div class={shown.stack ? "line stacked" : look.follows ? "line followed" : "line"} role="gridcell">
+      <div class={shown.stack || nested ? "line stacked" : look.follows ? "line followed" : "line"} role="gridcell">
         <Beginning {...shown} continues={line.continuation} look={look} />
-        {shown.stack && <Thrown {...shown.stack} message={shown.text.slice(0, shown.quietFrom)} wrap={look.wrap} />}
+        {shown.stack && <Thrown {...shown.stack} message={message} wrap={look.wrap} />}
+        {nested && <Exception text={nested} isCause />}
       </div>
     </>
   );
