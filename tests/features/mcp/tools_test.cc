@@ -40,7 +40,7 @@ std::string counts_body(const std::vector<int>& counts) {
 
 TEST_CASE("mcp tools: an invalid argument causes an error that describes the expected value") {
   const std::vector<std::array<const char*, 3>> cases{
-      {"search_lines", R"({"query":"x"})", "accepts search, from, to, order, limit"},
+      {"search_lines", R"({"query":"x"})", "accepts search, from, to, order, sort, limit"},
       {"cluster_status", R"({"all":true})", "accepts none"},
       {"search_lines", R"([1])", "must be an object"},
       {"search_lines", R"({"limit":201})", "a whole number from 1 to 200, not 201"},
