@@ -214,4 +214,4 @@ spec:
       volumes:
         # A new pod reads the events again, but each event is stored only once.
         - {name: state, emptyDir: {}}
-# Made from the Helm chart by scripts/manifests: 04b843c6d2ba5aa8
+# Made from the Helm chart by scripts/manifests: 5b3e43c7d159a244

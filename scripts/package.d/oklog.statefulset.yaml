@@ -129,4 +129,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 100Gi}
-# Made from the Helm chart by scripts/manifests: bf6232ae9f21b8b2
+# Made from the Helm chart by scripts/manifests: e0dfe152a5970f9c
