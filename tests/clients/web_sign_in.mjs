@@ -139,7 +139,9 @@ async function followLiveAcrossRenewals() {
 async function openLinkAfterTokenExpired(previous) {
   await previous.close();
   const status = async () => (await context.request.get(`${front}/-/login`)).headers()["x-oklog-refusal"];
-  while ((await status()) !== "session_expired") await sleep(200);
+  for (const deadline = Date.now() + 60_000; (await status()) !== "session_expired"; await sleep(200)) {
+    assert.ok(Date.now() < deadline, "the session does not expire");
+  }
   providerIsDown = true;
   const page = await open("?q=tea");
   await page.locator("#login .error", { hasText: "the identity provider is unavailable" }).waitFor();

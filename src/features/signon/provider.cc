@@ -83,7 +83,6 @@ result<provider_endpoints> parse_endpoints(std::string_view discovery, const std
   const auto methods = texts_in(document, "token_endpoint_auth_methods_supported");
   found.secret_in_form = std::ranges::count(methods, "client_secret_basic") == 0 &&
                          std::ranges::count(methods, "client_secret_post") > 0;
-  found.scopes = texts_in(document, "scopes_supported");
   found.sends_issuer = flag_in(document, "authorization_response_iss_parameter_supported");
   return found;
 }

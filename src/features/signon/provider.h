@@ -18,9 +18,8 @@ struct provider_endpoints {
   std::string token;
   std::string device_authorization;
   std::string revocation;
-  std::vector<std::string> scopes;  // The scopes that the provider advertises, if any.
-  bool secret_in_form = false;      // If false, the secret is sent with Basic authentication.
-  bool sends_issuer = false;        // If true, authorization responses contain `iss` (RFC 9207).
+  bool secret_in_form = false;  // If false, the secret is sent with Basic authentication.
+  bool sends_issuer = false;    // If true, authorization responses contain `iss` (RFC 9207).
 };
 
 // Fails with errc::invalid if the OpenID configuration belongs to another issuer, has no token
