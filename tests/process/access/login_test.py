@@ -201,6 +201,8 @@ class SigningIn(LoginCase):
         self.assertEqual(len(self.saved()), 1)
         self.assertEqual(self.do("verify", "-fast").stderr, "")
         n2.kill()
+        # The statuses come from n1, which reuses the ones that it has just collected.
+        oklog.until(lambda: self.spawn("status").communicate()[0].startswith("PROBLEM"), "the verdict PROBLEM")
         self.assertRegex(self.do("status", code=1).stdout, "(?s)^PROBLEM: .*n2")
 
     def test_the_providers_private_ca_is_remembered_for_renewals(self) -> None:
@@ -281,7 +283,7 @@ class Renewal(LoginCase):
         for follower in followers:
             lines = [npm_clients.read_line(follower).strip() for _ in sent]
             self.assertEqual([json.loads(line)["line"] if line.startswith("{") else line for line in lines], sent)
-        self.assertIn("line 0", json.dumps(call_tool()))
+        self.assertIn(sent[-1], json.dumps(call_tool()))  # The tool shows only the newest 20 lines.
         self.assertEqual(set(self.provider.renewals()), {200})
 
         self.provider.set(disabled=True)
