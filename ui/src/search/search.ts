@@ -6,7 +6,7 @@ import { conditionsOf, type Condition } from "./condition.ts";
 import { areIndependent, isOn, joinAlternatives, splitAtTyped, toUrlParams } from "./params.ts";
 import { textOf, type Params, type ParsedSearch } from "./terms.ts";
 import { typedEnd, typedTime } from "./typed_time.ts";
-import { plainView, readView, viewError, writeView, type View } from "./view.ts";
+import { invalidValueError, plainView, readView, viewError, writeView, type View } from "./view.ts";
 
 export const windows = ["5m", "15m", "1h", "3h", "6h", "12h", "1d", "3d", "7d"] as const;
 export type Window = (typeof windows)[number];
@@ -152,7 +152,7 @@ export function fromAddress(queryString: string, now = Date.now()): FromAddress 
   s.line = p.get("line") ?? "";
   const around = p.get("around");
   if (scopes.includes(around as Scope)) s.around = around as Scope;
-  else if (around !== null) error = t("This link has an invalid {name}={value}. Use one of {known}.", { name: "around", value: around, known: scopes.join(", ") });
+  else if (around !== null) error = invalidValueError("around", around, scopes);
   s.live = yes("live");
   s.view = readView(p);
   error ||= viewError(p);

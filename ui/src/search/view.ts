@@ -55,11 +55,14 @@ export function readView(p: URLSearchParams): View {
   return Object.fromEntries(names.map((name) => [name, valueOf(name)])) as unknown as View;
 }
 
+export function invalidValueError(name: string, value: string, validValues: readonly string[]): string {
+  const values = { name, value, known: validValues.filter(Boolean).join(", ") };
+  return t("This link has an invalid {name}={value}. Use one of {known}.", values);
+}
+
 export function viewError(p: URLSearchParams): string {
   const name = names.find((n) => !isValid(p, n));
-  if (!name) return "";
-  const values = { name, value: p.get(name)!, known: allowed[name]!.filter(Boolean).join(", ") };
-  return t("This link has an invalid {name}={value}. Use one of {known}.", values);
+  return name ? invalidValueError(name, p.get(name)!, allowed[name]!) : "";
 }
 
 function isValid(p: URLSearchParams, name: keyof View): boolean {
