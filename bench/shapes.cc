@@ -44,7 +44,7 @@ std::vector<std::string> patterns_of(const std::vector<judged_line>& lines) {
   const std::set<std::string> distinct(patterns.begin(), patterns.end());
   const std::vector<std::string_view> shapes(distinct.begin(), distinct.end());
   std::map<std::string_view, std::string> merged;
-  for (const oklog::shape_family& family : oklog::merge_shapes(shapes)) {
+  for (const oklog::merged_pattern& family : oklog::merge_shapes(shapes)) {
     for (const std::size_t member : family.members) merged[shapes[member]] = family.text;
   }
   for (std::string& pattern : patterns) {

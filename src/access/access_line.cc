@@ -111,9 +111,9 @@ class line_reader {
     while (at_ < words_.size()) {
       TRY(read_term(words_[at_++]));
     }
-    if (who_.by == proof_kind::none)
+    if (who_.by == auth_method::none)
       return expected("an authentication method (sha256:, from:, cert:, group: or open)");
-    if (who_.by == proof_kind::sign_on && who_.bytes_per_second > 0) {
+    if (who_.by == auth_method::sign_on && who_.bytes_per_second > 0) {
       return expected(
           "a group: line without limit=. To limit a sender's rate, give it its own token");
     }
@@ -170,7 +170,7 @@ class line_reader {
       TRY_LET(who_.bytes_per_second, parse_rate(word));
       return {};
     }
-    if (who_.by != proof_kind::none) {
+    if (who_.by != auth_method::none) {
       return expected(
           "only one authentication method (sha256:, from:, cert:, group: or open), optionally "
           "followed by limit= or until=. Put a second credential on its own line");
@@ -180,11 +180,11 @@ class line_reader {
 
   result<> read_proof(std::string_view word) {
     if (take_prefix(word, "sha256:")) {
-      who_.by = proof_kind::token;
+      who_.by = auth_method::token;
       return read_hash(word);
     }
     if (take_prefix(word, "from:")) {
-      who_.by = proof_kind::address;
+      who_.by = auth_method::address;
       const auto from = parse_network(word);
       if (!from) return expected("a network after from:, such as 10.1.0.0/16 or fd00::/8");
       if (from->bits == 0 || (from->bits == 96 && from->contains(*parse_ip("0.0.0.0")))) {
@@ -194,13 +194,13 @@ class line_reader {
       return {};
     }
     if (take_prefix(word, "cert:")) {
-      who_.by = proof_kind::certificate;
+      who_.by = auth_method::certificate;
       if (word.empty()) return expected("a certificate's name after cert:");
       line_.certificate = fold_ascii(word);
       return {};
     }
     if (take_prefix(word, "group:")) {
-      who_.by = proof_kind::sign_on;
+      who_.by = auth_method::sign_on;
       auto group = percent_decode(word);
       if (!group || word.empty() || word.starts_with('"')) {
         return expected("a name after group:, without quotes, with %20 for a space and %25 for %");
@@ -210,7 +210,7 @@ class line_reader {
     }
     if (fold_ascii(word) != "open")
       return expected("an authentication method (sha256:, from:, cert:, group: or open)");
-    who_.by = proof_kind::open_line;
+    who_.by = auth_method::open_line;
     return {};
   }
 
@@ -272,7 +272,7 @@ class line_list {
           "that share a name are credentials of one client. Make the lines match, or use a "
           "different name");
     }
-    if (who.by == proof_kind::token && !tokens_.insert(line.token).second) {
+    if (who.by == auth_method::token && !tokens_.insert(line.token).second) {
       return expected("a new token, but this one already appears on an earlier line");
     }
     lines.push_back(std::move(line));

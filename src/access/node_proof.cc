@@ -59,11 +59,11 @@ std::int64_t minute_of(wall_time t) {
 
 }  // namespace
 
-proof_keys::proof_keys(std::vector<bytes32> cluster_keys)
+request_signing_keys::request_signing_keys(std::vector<bytes32> cluster_keys)
     : keys_(std::move(cluster_keys), "oklog: proof of a node, 1") {}
 
-std::string prove(const proof_keys& keys, const asked& what, std::string_view body, ulid sender,
-                  wall_time now, std::uint64_t nonce) {
+std::string prove(const request_signing_keys& keys, const asked& what, std::string_view body,
+                  ulid sender, wall_time now, std::uint64_t nonce) {
   std::string head(version);
   head += ' ';
   head += format(sender);
@@ -77,8 +77,8 @@ std::string prove(const proof_keys& keys, const asked& what, std::string_view bo
   return head + ' ' + to_hex(signature);
 }
 
-result<proof> check_proof(const proof_keys& keys, std::string_view header, const asked& what,
-                          wall_time now) {
+result<proof> check_proof(const request_signing_keys& keys, std::string_view header,
+                          const asked& what, wall_time now) {
   const auto read = read_header(header);
   if (!read) return fail(errc::invalid, "the node's request signature is malformed");
   const std::string_view head = header.substr(0, header.rfind(' '));
@@ -101,7 +101,7 @@ bool is_body(const proof& p, std::string_view body) {
   return same(p.body, sha256(body));
 }
 
-bool proof_memory::take(const proof& p, wall_time now) {
+bool replay_cache::take(const proof& p, wall_time now) {
   const std::int64_t oldest = minute_of(now - proof_age_max);
   while (!by_minute_.empty() && (by_minute_.begin()->first < oldest || size_ >= proofs_max)) {
     size_ -= by_minute_.begin()->second.size();

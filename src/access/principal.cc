@@ -5,23 +5,23 @@
 
 namespace oklog::access {
 
-std::string_view name(proof_kind k) {
+std::string_view name(auth_method k) {
   switch (k) {
-    case proof_kind::none:
+    case auth_method::none:
       return "none";
-    case proof_kind::token:
+    case auth_method::token:
       return "token";
-    case proof_kind::certificate:
+    case auth_method::certificate:
       return "certificate";
-    case proof_kind::address:
+    case auth_method::address:
       return "address";
-    case proof_kind::open_line:
+    case auth_method::open_line:
       return "open line";
-    case proof_kind::node:
+    case auth_method::node:
       return "node";
-    case proof_kind::page:
+    case auth_method::page:
       return "page";
-    case proof_kind::sign_on:
+    case auth_method::sign_on:
       return "sign-on";
   }
   return "?";
@@ -30,7 +30,7 @@ std::string_view name(proof_kind k) {
 bool principal::may(scope s) const {
   // An IP address is not enough to authorize internal routes, because a malicious web page could
   // make a browser at that address send requests.
-  if (s == scope::internal && by == proof_kind::address) return false;
+  if (s == scope::internal && by == auth_method::address) return false;
   if (read_only && !access::may(access::role::read, s)) return false;
   return access::may(role, s);
 }

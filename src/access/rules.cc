@@ -30,13 +30,13 @@ shown read_attempt(const attempt& a) {
 
 bool fits(const access_line& line, const shown& s) {
   switch (line.who->by) {
-    case proof_kind::token:
+    case auth_method::token:
       return same(line.token, s.token) && s.is_token;
-    case proof_kind::certificate:
+    case auth_method::certificate:
       return !s.certificate.empty() && line.certificate == s.certificate;
-    case proof_kind::address:
+    case auth_method::address:
       return s.ip && line.from.contains(*s.ip);
-    case proof_kind::open_line:
+    case auth_method::open_line:
       return true;
     default:
       return false;
@@ -48,11 +48,11 @@ constexpr unsigned own_proof = 1000;  // Higher than the weight of any network.
 // Returns a higher weight for credentials that identify the client more precisely.
 unsigned weight(const access_line& line) {
   switch (line.who->by) {
-    case proof_kind::token:
+    case auth_method::token:
       return own_proof + 1;
-    case proof_kind::certificate:
+    case auth_method::certificate:
       return own_proof;
-    case proof_kind::address:
+    case auth_method::address:
       return 1 + line.from.bits;
     default:
       return 0;
@@ -64,7 +64,7 @@ template <class Predicate>
 std::optional<principal> of_person(const std::vector<access_line>& lines, Predicate theirs,
                                    scope needs, wall_time now) {
   principal who;
-  who.by = proof_kind::sign_on;
+  who.by = auth_method::sign_on;
   for (const access_line& line : lines) {
     if (!line.group.empty() && !line.is_over(now) && theirs(line)) who.grants.push_back(line.who);
   }
@@ -92,7 +92,7 @@ principal_ptr by_groups(const std::vector<access_line>& lines, const attempt& a,
 }
 
 principal_ptr as_page(principal who) {
-  who.by = proof_kind::page;
+  who.by = auth_method::page;
   who.read_only = true;
   return std::make_shared<const principal>(std::move(who));
 }
@@ -163,7 +163,7 @@ bool rules::still(const principal& g, wall_time now) const {
 bool rules::has_open_line(wall_time now) const {
   return std::any_of(lines_->begin(), lines_->end(), [now](const access_line& line) {
     const principal& who = *line.who;
-    return who.by == proof_kind::open_line && who.role == role::admin && !line.is_over(now);
+    return who.by == auth_method::open_line && who.role == role::admin && !line.is_over(now);
   });
 }
 

@@ -151,8 +151,8 @@ env::awaitable<result<>> agent::start() {
   host_name_ = config_.host;
   const std::string host = host_of(config_, host_name_);
   const std::string id = fleet_ ? fleet_->id() : config_.fleet.id;
-  reporter_ = std::make_unique<holdings_reporter>(*parts_, id.empty() ? host : id, host,
-                                                  [this] { return read_until_ms(); });
+  reporter_ = std::make_unique<backlog_reporter>(*parts_, id.empty() ? host : id, host,
+                                                 [this] { return read_until_ms(); });
   if (config_.losses) losses_.emplace(*parts_, config_.topic);
   if (config_.host_name) {
     tasks_.spawn(

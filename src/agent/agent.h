@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "agent/agent_sink.h"
+#include "agent/backlog_reporter.h"
 #include "agent/block_retrier.h"
 #include "agent/fleet_link.h"
 #include "agent/forward.h"
-#include "agent/holdings_reporter.h"
 #include "agent/loss_reporter.h"
 #include "agent/output_lane.h"
 #include "agent/rejected_addresses.h"
@@ -166,7 +166,7 @@ class agent {
   std::unique_ptr<output_lane> output_lane_;  // Null if lines are sent to ingesters.
   std::unique_ptr<balancer> balancer_;
   std::unique_ptr<block_retrier> retrier_;
-  std::unique_ptr<holdings_reporter> reporter_;
+  std::unique_ptr<backlog_reporter> reporter_;
   std::optional<loss_reporter> losses_;  // Unset in a node's built-in agent.
   std::unique_ptr<fleet_link> fleet_;  // Null if the agent is not in a fleet.
   loss::stall failing_{env_, "input_failing"};

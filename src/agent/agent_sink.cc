@@ -21,10 +21,10 @@
 namespace oklog::node {
 
 // Holds input text after the filter has been applied. Without a filter, the text is unchanged.
-class filtered_pieces {
+class filtered_chunks {
  public:
   // `given` must outlive this object.
-  filtered_pieces(const text_filter* filter, std::span<const input::piece> given) : all_(given) {
+  filtered_chunks(const text_filter* filter, std::span<const input::piece> given) : all_(given) {
     if (filter == nullptr) return;
     for (const input::piece& p : given) {
       input::piece& kept = pieces_.emplace_back(p);
@@ -33,8 +33,8 @@ class filtered_pieces {
     }
     all_ = pieces_;
   }
-  filtered_pieces(const filtered_pieces&) = delete;
-  filtered_pieces& operator=(const filtered_pieces&) = delete;
+  filtered_chunks(const filtered_chunks&) = delete;
+  filtered_chunks& operator=(const filtered_chunks&) = delete;
 
   std::span<const input::piece> all() const { return all_; }
 
@@ -388,7 +388,7 @@ loss::event agent_sink::lines_of(const spooled_block& block) const {
 env::awaitable<result<input::mark>> agent_sink::add(input::stream_number to,
                                                     std::span<const input::piece> pieces,
                                                     input::position after) {
-  const filtered_pieces changed(how_.filter.get(), pieces);
+  const filtered_chunks changed(how_.filter.get(), pieces);
   pieces = changed.all();
   if (how_.filter && how_.filter->take_depth_warning())
     loss::report(env_, "mask_depth_exceeded", {});

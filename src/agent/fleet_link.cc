@@ -113,7 +113,7 @@ env::awaitable<void> fleet_link::ask() {
 }
 
 // Returns false if another cluster has taken over the node's address.
-bool fleet_link::is_home(const api::agent_answer& said) {
+bool fleet_link::is_home(const api::agent_report_response& said) {
   const auto id = parse_ulid(said.node);
   const ulid node = id ? *id : ulid{};
   // A node that has just started may not have its cluster ID yet.
@@ -128,7 +128,7 @@ bool fleet_link::is_home(const api::agent_answer& said) {
   return false;
 }
 
-env::awaitable<void> fleet_link::take(api::agent_answer said) {
+env::awaitable<void> fleet_link::take(api::agent_report_response said) {
   if (!std::exchange(answered_, true)) {
     env_.log.info("connected to the node that manages this agent",
                   {{"node", nodes_.url()}, {"id", inputs_.memory.id}, {"cluster", said.cluster}});

@@ -53,8 +53,8 @@ class fleet_link {
  private:
   env::awaitable<void> ask();
   env::awaitable<void> tend();
-  env::awaitable<void> take(api::agent_answer said);
-  bool is_home(const api::agent_answer& said);
+  env::awaitable<void> take(api::agent_report_response said);
+  bool is_home(const api::agent_report_response& said);
   duration failed(const error& why);
 
   env::environment env_;

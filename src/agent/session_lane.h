@@ -16,7 +16,7 @@
 namespace oklog::node {
 
 // The latest report of undelivered lines and losses, which is sent by the lane for current records.
-struct holdings_report {
+struct backlog_report {
   session::holdings said;
   std::uint64_t number = 0;  // 0 if there is nothing to report.
   std::uint64_t told = 0;    // The number of the last report that was sent.
@@ -34,7 +34,7 @@ struct agent_parts {
   env::event& news;  // Signals new blocks to send, and replies from ingesters.
   session_greeter& greeter;
   env::task_group& tasks;
-  holdings_report held = {};
+  backlog_report held = {};
 };
 
 class session_lane {

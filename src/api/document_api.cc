@@ -102,7 +102,7 @@ document_view view_of_client(const request& r, const document_viewer& viewer,
 
 // Returns `e` as the client sees it, or nullopt if it is hidden. A deletion is hidden if the
 // version that it deleted is hidden.
-std::optional<edition> as_shown(const document_view& view, const document::shelf& all,
+std::optional<edition> as_shown(const document_view& view, const document::document_set& all,
                                 const title& of, edition e) {
   if (e.deleted) {
     const std::vector<edition> history = all.history(of);
@@ -122,7 +122,8 @@ ordered_json current_json(const request& r, const title& of, const edition& e) {
   return j;
 }
 
-ordered_json history_of(const document_view& view, const document::shelf& all, const title& of) {
+ordered_json history_of(const document_view& view, const document::document_set& all,
+                        const title& of) {
   const std::vector<edition> history = all.history(of);
   const std::vector<version> overruled = document::overruled(history);
   ordered_json versions = ordered_json::array();
@@ -139,7 +140,7 @@ ordered_json history_of(const document_view& view, const document::shelf& all, c
 }
 
 ordered_json documents_of_kind(const request& r, const document_view& view,
-                               const document::shelf& all, const title& of) {
+                               const document::document_set& all, const title& of) {
   ordered_json list = ordered_json::array();
   for (const auto& [name, is] : all.all(of.kind)) {
     const title one{of.kind, name};
@@ -150,7 +151,7 @@ ordered_json documents_of_kind(const request& r, const document_view& view,
 }
 
 // Returns the newest version, which may be a deletion, or nullopt if it is missing or hidden.
-std::optional<edition> newest_shown(const document_view& view, const document::shelf& all,
+std::optional<edition> newest_shown(const document_view& view, const document::document_set& all,
                                     const title& of) {
   const edition* const is = all.newest(of);
   return is != nullptr && view ? as_shown(view, all, of, *is) : std::nullopt;
@@ -164,12 +165,12 @@ env::awaitable<result<>> handle_read_document(const document_service& service,
   if (!view) co_return co_await out.send_error(403, needs_all_topics);
   if (!of) co_return fail(errc::not_found, "there is no such document");
   if (of->name.empty()) {
-    const ordered_json answer = documents_of_kind(r, view, service.shelf(), *of);
+    const ordered_json answer = documents_of_kind(r, view, service.document_set(), *of);
     co_return co_await send_document(out, 200, answer);
   }
-  const std::optional<edition> is = newest_shown(view, service.shelf(), *of);
+  const std::optional<edition> is = newest_shown(view, service.document_set(), *of);
   if (is && r.param("history").value_or("") == "1") {
-    const ordered_json answer = history_of(view, service.shelf(), *of);
+    const ordered_json answer = history_of(view, service.document_set(), *of);
     co_return co_await send_document(out, 200, answer);
   }
   if (!is || is->deleted) co_return fail(errc::not_found, "there is no such document");
@@ -243,7 +244,7 @@ env::awaitable<result<>> handle_write_document(document_service& service,
   next.before = before;
   next.deleted = r.method == http::method::del;
   if (!next.deleted) next.text = r.body;
-  const edition* const current = service.shelf().find(*of);
+  const edition* const current = service.document_set().find(*of);
   if (current != nullptr && r.who->may(access::scope::admin)) {
     next.text = with_restored_addresses(next.text, current->text);
   }
@@ -255,7 +256,7 @@ env::awaitable<result<>> handle_write_document(document_service& service,
                                            asked ? *asked : parameters());
     co_return co_await out.send_json(200, body, http::json_headers::utf8_no_store);
   }
-  const auto now = newest_shown(view_of_client(r, viewer, of), service.shelf(), *of);
+  const auto now = newest_shown(view_of_client(r, viewer, of), service.document_set(), *of);
   if (done.error().code == errc::conflict && now) {
     const ordered_json answer = current_json(r, *of, *now);
     co_return co_await send_document(out, 409, answer);

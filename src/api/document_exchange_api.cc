@@ -109,7 +109,7 @@ env::awaitable<result<document_peer_client::some>> document_peer_client::fetch(s
   if (!which) co_return fail(errc::corruption, "it sent an invalid response");
   some found;
   found.slices = *which & slices;
-  CO_TRY_LET(found.documents, document::shelf::parse(body));
+  CO_TRY_LET(found.documents, document::document_set::parse(body));
   co_return std::move(found);
 }
 

@@ -37,26 +37,26 @@ constexpr auto query_endpoints =
     std::to_array<std::string_view>({"_search", "_msearch", "_count", "_mget", "_termvectors",
                                      "_mtermvectors", "_delete_by_query", "_update_by_query"});
 
-struct fixed_answer {
+struct static_response {
   std::string_view path;
   std::string_view json;
 };
-constexpr std::array fixed_answers{
-    fixed_answer{"/_license", elastic_reply::license},
-    fixed_answer{"/_cluster/health", elastic_reply::health},
-    fixed_answer{"/_cluster/health/*", elastic_reply::health},
-    fixed_answer{"/_cat/health", "[]"},
+constexpr std::array static_responses{
+    static_response{"/_license", elastic_reply::license},
+    static_response{"/_cluster/health", elastic_reply::health},
+    static_response{"/_cluster/health/*", elastic_reply::health},
+    static_response{"/_cat/health", "[]"},
 };
 // Clients configure these resources on startup. oklog reports that they exist and ignores changes.
 constexpr std::array settings{
-    fixed_answer{"/_index_template/*", R"({"index_templates":[]})"},
-    fixed_answer{"/_template/*", "{}"},
-    fixed_answer{"/_component_template/*", R"({"component_templates":[]})"},
-    fixed_answer{"/_data_stream/*", R"({"data_streams":[],"global_retention":{}})"},
-    fixed_answer{"/_ilm/policy/*", "{}"},
-    fixed_answer{"/_alias/*", "{}"},
-    fixed_answer{"/_ingest/pipeline/*", "{}"},
-    fixed_answer{"/_aliases", "{}"},
+    static_response{"/_index_template/*", R"({"index_templates":[]})"},
+    static_response{"/_template/*", "{}"},
+    static_response{"/_component_template/*", R"({"component_templates":[]})"},
+    static_response{"/_data_stream/*", R"({"data_streams":[],"global_retention":{}})"},
+    static_response{"/_ilm/policy/*", "{}"},
+    static_response{"/_alias/*", "{}"},
+    static_response{"/_ingest/pipeline/*", "{}"},
+    static_response{"/_aliases", "{}"},
 };
 
 env::awaitable<result<>> say(unsigned status, std::string json, http::responder& out) {
@@ -94,7 +94,7 @@ env::awaitable<result<>> say_invalid(std::string_view type, std::string_view why
 }
 
 // Only permanent errors are JSON for every client, because rsyslog drops its lines after one.
-env::awaitable<result<>> refuse_documents(const http::request& r, const intake_answer& taken,
+env::awaitable<result<>> refuse_documents(const http::request& r, const push_response& taken,
                                           http::responder& out) {
   if (taken.status != 400) return out.send_error(taken.status, taken.why);
   const std::string_view type = r.body.empty() ? "parse_exception" : "illegal_argument_exception";
@@ -112,7 +112,7 @@ env::awaitable<result<>> take_bulk(intake_service& service, std::string_view ind
     return intake::decode_bulk(body, index, to, items);
   };
   auto taking = take_push(service, r, out, std::string(elastic_input), std::move(decode));
-  const intake_answer taken = co_await std::move(taking);
+  const push_response taken = co_await std::move(taking);
   if (taken.status != 200) co_return co_await refuse_documents(r, taken, out);
   bool failed = !taken.faults.empty();
   // Fluent Bit resends a batch if the response overflows its buffer, and it needs the items only
@@ -159,7 +159,7 @@ env::awaitable<result<>> take_document(intake_service& service, std::string_view
   const std::string shown_id = id.empty() ? std::to_string(xxh3_64(r.body)) : std::string(id);
   const std::string_view input = is_otlp ? otlp_input : elastic_input;
   auto taking = take_push(service, r, out, std::string(input), std::move(decode));
-  const intake_answer taken = co_await std::move(taking);
+  const push_response taken = co_await std::move(taking);
   if (is_otlp && taken.status != 200) co_return co_await out.send_error(taken.status, taken.why);
   if (taken.status != 200) co_return co_await refuse_documents(r, taken, out);
   std::string json = "{\"_index\":";
@@ -185,7 +185,7 @@ env::awaitable<result<>> create_index(intake_service& service, const http::reque
                   "logs to /ingest/lines or /NAME/_doc, and GELF with POST /gelf");
     };
     auto taking = take_push(service, r, out, std::string(elastic_input), std::move(check));
-    const intake_answer taken = co_await std::move(taking);
+    const push_response taken = co_await std::move(taking);
     if (taken.status != 200) co_return co_await refuse_documents(r, taken, out);
   }
   std::string json = R"({"acknowledged":true,"shards_acknowledged":true,"index":)";
@@ -322,12 +322,12 @@ void add_elastic_routes(http::router& routes, intake_service& service) {
   for (const char* word : {"store", "ui"}) routes.reserve(word);
   share_index_paths(routes);
   routes.add_error_encoder(encode_elastic_error);
-  for (const fixed_answer& a : fixed_answers) {
+  for (const static_response& a : static_responses) {
     add_elastic(routes, method::get, a.path, fixed(a.json));
   }
   add_elastic(routes, method::get, "/_xpack", fixed(elastic_reply::xpack()));
   add_elastic(routes, method::get, "/_nodes/http", list_nodes);
-  for (const fixed_answer& a : settings) {
+  for (const static_response& a : settings) {
     add_elastic(routes, method::get, a.path, std::bind_front(answer_setting, a.json));
     add_elastic(routes, method::put, a.path, std::bind_front(answer_setting, acknowledged));
   }

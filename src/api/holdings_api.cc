@@ -19,10 +19,9 @@ void add_holdings_route(http::router& routes, std::function<std::string(bool sil
             });
 }
 
-holdings_client::holdings_client(env::environment env)
-    : client_(env, peer_timeouts(holdings_wait)) {}
+backlog_client::backlog_client(env::environment env) : client_(env, peer_timeouts(holdings_wait)) {}
 
-env::awaitable<result<std::string>> holdings_client::ask(std::string api, bool silent) {
+env::awaitable<result<std::string>> backlog_client::ask(std::string api, bool silent) {
   const std::string url = http::url_of(api, "/ingest/_holdings") + (silent ? "?silent=1" : "");
   const call_terms terms{.bytes_max = holdings_bytes_max};
   co_return co_await call(client_, get_request(url), terms);

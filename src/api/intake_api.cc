@@ -33,7 +33,7 @@ constexpr std::string_view invalid_lines_parameter =
 
 // The parameters of /ingest/lines.
 struct lines_wanted {
-  intake::posted_terms terms;
+  intake::post_options terms;
   bool as_json = false;
 };
 
@@ -104,7 +104,7 @@ result<lines_wanted> read_wanted(const http::request& r) {
 }
 
 // The reported number of lines excludes invalid entries, because those are not stored.
-std::string as_json(const intake_answer& taken) {
+std::string as_json(const push_response& taken) {
   ordered_json out;
   out["lines"] = taken.entries - taken.faults.size();
   if (!taken.warning.empty()) out["warning"] = taken.warning;
@@ -117,7 +117,7 @@ std::string as_json(const intake_answer& taken) {
   return json_text(out) + "\n";
 }
 
-std::string as_text(const intake_answer& taken) {
+std::string as_text(const push_response& taken) {
   std::string out = std::to_string(taken.entries - taken.faults.size()) + "\n";
   if (!taken.warning.empty()) out += "warning: " + taken.warning + "\n";
   for (std::size_t i = 0; i < taken.faults.size() && i < faults_told; ++i) {
@@ -140,7 +140,7 @@ std::optional<http::error_body> encode_firehose_error(const http::request& r, un
 }
 
 // Firehose treats any other response as a failure, and shows only errorMessage to its user.
-env::awaitable<result<>> respond_to_firehose(const http::request& r, const intake_answer& taken,
+env::awaitable<result<>> respond_to_firehose(const http::request& r, const push_response& taken,
                                              http::responder& out) {
   ordered_json body;
   body["requestId"] = shown(r.header(firehose_id_header).value_or(""));
@@ -152,11 +152,11 @@ env::awaitable<result<>> respond_to_firehose(const http::request& r, const intak
 
 // Stores the remaining parts of a Firehose batch one after another, so that only one is in memory.
 // If a part fails, Firehose resends the batch, and the earlier parts get the same IDs again.
-env::awaitable<intake_answer> take_firehose_rest(intake_service& service, const http::request& r,
-                                                 const intake::posted_terms& terms,
+env::awaitable<push_response> take_firehose_rest(intake_service& service, const http::request& r,
+                                                 const intake::post_options& terms,
                                                  intake::firehose_progress stored) {
   http::request part = r;
-  intake_answer taken;
+  push_response taken;
   for (unsigned attempt = 0; attempt < firehose_attempts_max; ++attempt) {
     // The service recognises retries by their target and body, so each part needs its own target.
     part.target = r.target;
@@ -192,10 +192,10 @@ env::awaitable<result<>> handle_lines(intake_service& service, const http::reque
   };
   const auto has_more_parts = [&progress] { return progress.has_more; };
   auto taking = take_push(service, r, out, "lines", std::move(decode), has_more_parts);
-  const intake_answer taken = co_await std::move(taking);
+  const push_response taken = co_await std::move(taking);
   if (taken.status == 200 && progress.has_more) {
     auto taking_rest = take_firehose_rest(service, r, how.terms, progress);
-    const intake_answer last = co_await std::move(taking_rest);
+    const push_response last = co_await std::move(taking_rest);
     co_return co_await respond_to_firehose(r, last, out);
   }
   // Fail if all entries were invalid, because senders discard their data after any success status.
@@ -213,7 +213,7 @@ env::awaitable<result<>> handle_lines(intake_service& service, const http::reque
 using intake::delivery;
 
 // Returns a message that describes the rejected entries, or an empty string if all were stored.
-std::string faults_text(const intake_answer& taken) {
+std::string faults_text(const push_response& taken) {
   const std::vector<intake::fault>& faults = taken.faults;
   const std::uint64_t n = faults.size() + taken.forbidden;
   if (n == 0) return {};
@@ -229,7 +229,7 @@ env::awaitable<result<>> handle_gelf(intake_service& service, const http::reques
                                      http::responder& out) {
   intake::decoder decode = intake::decode_gelf;
   auto taking = take_push(service, r, out, "gelf http", std::move(decode));
-  const intake_answer taken = co_await std::move(taking);
+  const push_response taken = co_await std::move(taking);
   if (taken.status != 200) co_return co_await out.send_error(taken.status, taken.why);
   const std::string faults = faults_text(taken);
   if (!faults.empty()) co_return fail(errc::invalid, faults);
@@ -258,7 +258,7 @@ env::awaitable<result<>> handle_loki_push(intake_service& service, const http::r
                                           http::responder& out) {
   intake::decoder decode = loki_decoder(r);
   auto taking = take_push(service, r, out, loki_input, std::move(decode));
-  const intake_answer taken = co_await std::move(taking);
+  const push_response taken = co_await std::move(taking);
   if (taken.status != 200) co_return co_await out.send_error(taken.status, taken.why);
   // Respond with 400, as Loki does, so that the client logs the error and does not retry. After a
   // 403, Fluent Bit would resend the entries that were already stored.
@@ -334,7 +334,7 @@ env::awaitable<result<>> handle_otlp_logs(intake_service& service, const http::r
     return intake::decode_otlp(format, body, to);
   };
   auto taking = take_push(service, r, out, otlp_input, std::move(decode));
-  const intake_answer taken = co_await std::move(taking);
+  const push_response taken = co_await std::move(taking);
   if (taken.status != 200) co_return co_await out.send_error(taken.status, taken.why);
   out.set("Content-Type", content_type_of(format));
   const std::uint64_t rejected = taken.faults.size() + taken.forbidden;
@@ -348,14 +348,14 @@ env::awaitable<result<>> refuse_other_signals(const http::request&, http::respon
 
 }  // namespace
 
-env::awaitable<intake_answer> take_push(intake_service& service, const http::request& r,
+env::awaitable<push_response> take_push(intake_service& service, const http::request& r,
                                         http::responder& out, std::string input,
                                         intake::decoder decode, std::function<bool()> needs_body) {
   body_release release = [&out, &needs_body] {
     if (!needs_body || !needs_body()) out.release_request_body();
   };
   auto taking = service.take(r, std::move(input), std::move(decode), std::move(release));
-  intake_answer taken = co_await std::move(taking);
+  push_response taken = co_await std::move(taking);
   // Round down, because the node itself delays a request that arrives slightly too early.
   const auto wait =
       std::chrono::floor<std::chrono::seconds>(std::min(taken.retry_after, longest_retry_after));

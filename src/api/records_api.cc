@@ -127,8 +127,8 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 4> echoed_pa
      {"list", list_header},
      {"extract", "X-Oklog-Extract"}}};
 
-env::awaitable<result<records_answer>> ask_for_records(http::client by, std::string url,
-                                                       std::vector<http::parameter> form) {
+env::awaitable<result<records_response>> ask_for_records(http::client by, std::string url,
+                                                         std::vector<http::parameter> form) {
   http::client client = by.with(peer_timeouts(records_head_wait, part_gap));
   http::client_request what = question(std::move(url), http::format_query(form));
   CO_TRY_LET(auto answer, co_await open_call(client, std::move(what), records_terms));
@@ -139,7 +139,7 @@ env::awaitable<result<records_answer>> ask_for_records(http::client by, std::str
                                       std::string(name) +
                                       "=. Query another node, or upgrade this one");
   }
-  co_return records_answer(by.environment().loop, std::move(answer));
+  co_return records_response(by.environment().loop, std::move(answer));
 }
 
 // Returns all parameters that affect which records match, including the limit. Unlike older nodes,
@@ -170,12 +170,13 @@ void add_records_routes(http::router& routes, records_service& service, const en
   add("/store/hours", handle_hours);
 }
 
-env::awaitable<result<records_answer>> ask_records(http::client by, std::string node, query q) {
+env::awaitable<result<records_response>> ask_records(http::client by, std::string node, query q) {
   auto form = records_form(q);
   co_return co_await ask_for_records(by, node + "/store/records", std::move(form));
 }
 
-env::awaitable<result<records_answer>> follow_records(http::client by, std::string node, query q) {
+env::awaitable<result<records_response>> follow_records(http::client by, std::string node,
+                                                        query q) {
   auto form = records_form(q);
   std::erase_if(form, [&](const http::parameter& p) {
     return p.name == "to" || (p.name == "from" && !q.from_given);
@@ -183,7 +184,7 @@ env::awaitable<result<records_answer>> follow_records(http::client by, std::stri
   co_return co_await ask_for_records(by, node + "/store/records/follow", std::move(form));
 }
 
-env::awaitable<result<std::optional<part_frame>>> records_answer::next_frame() {
+env::awaitable<result<std::optional<part_frame>>> records_response::next_frame() {
   for (;;) {
     CO_TRY_LET(auto frame, frames_.next());
     if (frame || frames_.ended()) co_return std::move(frame);
@@ -193,14 +194,14 @@ env::awaitable<result<std::optional<part_frame>>> records_answer::next_frame() {
   }
 }
 
-env::awaitable<result<std::optional<records_piece>>> records_answer::next() {
+env::awaitable<result<std::optional<response_chunk>>> records_response::next() {
   CO_TRY_LET(auto frame, co_await next_frame());
   if (!frame) {
     // The connection can be reused only after the body has been read to its end.
     (void)co_await answer_.next();
-    co_return std::optional<records_piece>{};
+    co_return std::optional<response_chunk>{};
   }
-  records_piece piece;
+  response_chunk piece;
   if (frame->kind == part_kind::block) {
     const auto decode = [&] { return decode_block(frame->bytes, text_check::frame); };
     CO_TRY_LET(piece.records, co_await env::offload(*loop_, decode));

@@ -56,7 +56,7 @@ result<> check_saved_query(const json& owner) {
   return fail(errc::invalid, "query: expected a query string from the web UI, such as ?q=error");
 }
 
-result<> check_board_panel(const json& panel) {
+result<> check_dashboard_panel(const json& panel) {
   TRY(check_saved_members(panel, {"title", "kind", "query"}));
   TRY(check_saved_title(panel, false));
   if (std::ranges::find(panel_kinds, text_in(panel, "kind")) == panel_kinds.end()) {
@@ -65,14 +65,14 @@ result<> check_board_panel(const json& panel) {
   return check_saved_query(panel);
 }
 
-result<> check_board_panels(const json& board) {
-  const json& panels = member_in(board, "panels");
+result<> check_dashboard_panels(const json& dashboard_document) {
+  const json& panels = member_in(dashboard_document, "panels");
   if (!panels.is_array()) return fail(errc::invalid, "panels: expected a list");
-  if (panels.size() > board_panels_max) {
-    return document::too_many_panels.with({{"max", std::to_string(board_panels_max)}});
+  if (panels.size() > dashboard_panels_max) {
+    return document::too_many_panels.with({{"max", std::to_string(dashboard_panels_max)}});
   }
   for (std::size_t i = 0; i < panels.size(); ++i) {
-    const auto valid = check_board_panel(panels[i]);
+    const auto valid = check_dashboard_panel(panels[i]);
     if (valid) continue;
     const bool coded = document::identify_refusal(valid.error()).has_value();
     return coded ? valid.error() : with_context("panel " + std::to_string(i + 1), valid.error());
@@ -202,10 +202,11 @@ result<std::string> with_topics(std::string_view text, const document::edition* 
 
 result<> check_saved(std::string_view kind, std::string_view text) {
   const json saved = parse_json(text);
-  const bool board = kind == document::board_kind;
-  TRY(check_saved_members(saved, {"title", board ? "panels" : "query", "topics", "all_topics"}));
+  const bool dashboard_document = kind == document::dashboard_kind;
+  TRY(check_saved_members(
+      saved, {"title", dashboard_document ? "panels" : "query", "topics", "all_topics"}));
   TRY(check_saved_title(saved, true));
-  return board ? check_board_panels(saved) : check_saved_query(saved);
+  return dashboard_document ? check_dashboard_panels(saved) : check_saved_query(saved);
 }
 
 bool may_see_saved(const access::topic_limit& topics, std::string_view text) {
@@ -220,7 +221,7 @@ bool may_change_saved(const access::topic_limit& topics, std::string_view text) 
   return may_see_saved(topics, text) && !flag_in(parse_json(text), "all_topics");
 }
 
-result<document::edition> write_saved(document::shelf& all, const document::title& of,
+result<document::edition> write_saved(document::document_set& all, const document::title& of,
                                       document::edition next, const ulid& fresh,
                                       const access::topic_limit& topics) {
   const document::edition* const now = all.find(of);

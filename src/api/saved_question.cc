@@ -38,7 +38,7 @@ result<parameters> read_question(std::string_view text) {
   return all;
 }
 
-result<query> parse_question(std::string_view text, std::shared_ptr<const entry_list> list) {
+result<query> parse_saved_query(std::string_view text, std::shared_ptr<const entry_list> list) {
   auto asked = read_question(text);
   if (!asked) return with_context("question", asked.error());
   for (const auto& [name, value] : *asked) {
@@ -56,13 +56,13 @@ result<query> parse_question(std::string_view text, std::shared_ptr<const entry_
 
 erased_ptr erased_for(std::string_view text, erased_ptr list) {
   if (list->closed().empty()) return list;
-  const result<query> q = parse_question(text);
+  const result<query> q = parse_saved_query(text);
   if (!q) return list;
   const auto may_match = [&q](std::string_view topic) { return q->wants_topic(topic); };
   return std::make_shared<erased_records>(list->of_topics(may_match));
 }
 
-std::string format_question(const query& q) {
+std::string format_saved_query(const query& q) {
   std::string text;
   for (const auto& [name, value] : to_parameters(q)) {
     if (std::find(not_lasting.begin(), not_lasting.end(), name) != not_lasting.end()) continue;

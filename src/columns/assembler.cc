@@ -100,10 +100,10 @@ void assembler::skip(std::span<const std::uint16_t> runs) {
     skipped_runs_[different] = run;
     different += skipped_[run]++ == 0 ? 1 : 0;
   }
-  const piece_graph& graph = paths_.graph();
+  const fragment_graph& graph = paths_.graph();
   for (const std::uint16_t run : std::span(skipped_runs_).first(different)) {
-    for (const piece_graph::piece& piece : graph.pieces_of(graph.runs()[run])) {
-      if (piece.column != piece_graph::no_column) cursors_[piece.column].next += skipped_[run];
+    for (const fragment_graph::piece& piece : graph.pieces_of(graph.runs()[run])) {
+      if (piece.column != fragment_graph::no_column) cursors_[piece.column].next += skipped_[run];
     }
     skipped_[run] = 0;
   }
@@ -111,7 +111,7 @@ void assembler::skip(std::span<const std::uint16_t> runs) {
 
 result<> assembler::compile(std::uint16_t run) {
   const std::size_t raw_bytes = block_.contents().raw_bytes;
-  const piece_graph::run& r = paths_.graph().runs()[run];
+  const fragment_graph::run& r = paths_.graph().runs()[run];
   const std::span<action> actions = memory_.take<action>(std::size_t{r.pieces.size} + 1);
   literals_.clear();
   literal_ends_.clear();
@@ -119,9 +119,9 @@ result<> assembler::compile(std::uint16_t run) {
     actions[literal_ends_.size()].value = value;
     literal_ends_.push_back(literals_.size());
   };
-  for (const piece_graph::piece& piece : paths_.graph().pieces_of(r)) {
+  for (const fragment_graph::piece& piece : paths_.graph().pieces_of(r)) {
     literals_ += piece.literal;
-    if (piece.column == piece_graph::no_column) continue;
+    if (piece.column == fragment_graph::no_column) continue;
     TRY(load(piece.column));
     cursor& c = cursors_[piece.column];
     if (c.type == column_type::same) {

@@ -11,7 +11,7 @@ constexpr std::uint32_t piece_uses_min = 4;
 
 }  // namespace
 
-void block_plan::make(cut_text& cut, const piece_table& pieces) {
+void block_plan::make(cut_text& cut, const fragment_table& pieces) {
   planned_.resize(pieces.size());
   count_followers(cut);
   if (make_rare_lines_whole(cut)) count_followers(cut);
@@ -21,14 +21,14 @@ void block_plan::make(cut_text& cut, const piece_table& pieces) {
 }
 
 void block_plan::count_followers(const cut_text& cut) {
-  for (planned_piece& p : planned_) {
+  for (planned_fragment& p : planned_) {
     p.uses = 0;
     p.number = 0;
     p.followers.clear();
   }
   for (const cut_line& line : cut.lines) {
-    piece_number before = line_begin_piece;
-    for (const piece_number next : cut.path_of(line)) {
+    fragment_number before = line_begin_piece;
+    for (const fragment_number next : cut.path_of(line)) {
       std::vector<follower>& followers = planned_[before].followers;
       std::size_t i = 0;
       while (i < followers.size() && followers[i].piece != next) ++i;
@@ -40,17 +40,19 @@ void block_plan::count_followers(const cut_text& cut) {
       before = next;
     }
   }
-  for (planned_piece& p : planned_) {
+  for (planned_fragment& p : planned_) {
     std::ranges::stable_sort(p.followers, std::greater(), &follower::uses);
     for (const follower& f : p.followers) planned_[f.piece].uses += f.uses;
   }
 }
 
 bool block_plan::make_rare_lines_whole(cut_text& cut) {
-  const auto is_rare = [](const planned_piece& p) { return p.uses > 0 && p.uses < piece_uses_min; };
+  const auto is_rare = [](const planned_fragment& p) {
+    return p.uses > 0 && p.uses < piece_uses_min;
+  };
   if (std::none_of(planned_.begin() + whole_line_piece + 1, planned_.end(), is_rare)) return false;
   for (cut_line& line : cut.lines) {
-    const auto has_rare = [&](piece_number number) { return is_rare(planned_[number]); };
+    const auto has_rare = [&](fragment_number number) { return is_rare(planned_[number]); };
     if (std::ranges::none_of(cut.path_of(line), has_rare)) continue;
     cut.path[line.first_piece] = whole_line_piece;
     line.pieces = 1;
@@ -71,13 +73,13 @@ void block_plan::number_pieces() {
   }
 }
 
-void block_plan::write_pieces(const piece_table& pieces) {
+void block_plan::write_pieces(const fragment_table& pieces) {
   column_numbers_.clear();
   columns_.clear();
   piece_bytes_.clear();
-  for (const piece_number number : order_) {
+  for (const fragment_number number : order_) {
     const piece& p = pieces[number];
-    planned_piece& planned = planned_[number];
+    planned_fragment& planned = planned_[number];
     put_text(piece_bytes_, p.literal);
     put_varint(piece_bytes_, p.containers.size());
     for (const std::uint32_t name : p.containers) {
@@ -117,9 +119,9 @@ void block_plan::distribute(const cut_text& cut) {
   for (const cut_line& line : cut.lines) {
     if (cut.path[line.first_piece] == whole_line_piece) whole_bytes_ += line.text.size + 1;
     const text_span* value = cut.values.data() + line.first_value;
-    const planned_piece* current = &planned_[line_begin_piece];
+    const planned_fragment* current = &planned_[line_begin_piece];
     std::string* steps = &first_steps_;
-    for (const piece_number next : cut.path_of(line)) {
+    for (const fragment_number next : cut.path_of(line)) {
       if (current->followers.size() > 1) {
         const auto found = std::ranges::find(current->followers, next, &follower::piece);
         put_step(*steps, static_cast<std::size_t>(found - current->followers.begin()));

@@ -24,7 +24,7 @@ struct planned_column {
 class block_plan {
  public:
   // Builds the plan. Lines in `cut` that use a rare piece are changed back to unsplit lines.
-  void make(cut_text& cut, const piece_table& pieces);
+  void make(cut_text& cut, const fragment_table& pieces);
 
   std::size_t whole_bytes() const { return whole_bytes_; }
   std::size_t pieces() const { return order_.size(); }
@@ -39,10 +39,10 @@ class block_plan {
 
  private:
   struct follower {
-    piece_number piece = 0;
+    fragment_number piece = 0;
     std::uint32_t uses = 0;
   };
-  struct planned_piece {
+  struct planned_fragment {
     std::uint32_t uses = 0;
     std::uint32_t number = 0;  // The piece's number in the file, or 0 if not yet assigned.
     std::uint32_t column = 0;
@@ -53,13 +53,13 @@ class block_plan {
   void count_followers(const cut_text& cut);
   bool make_rare_lines_whole(cut_text& cut);
   void number_pieces();
-  void write_pieces(const piece_table& pieces);
+  void write_pieces(const fragment_table& pieces);
   std::uint32_t count_column(const name_table& names, std::uint32_t name, value_kind kind,
                              std::uint32_t uses);
   void distribute(const cut_text& cut);
 
-  std::vector<planned_piece> planned_;
-  std::vector<piece_number> order_;
+  std::vector<planned_fragment> planned_;
+  std::vector<fragment_number> order_;
   std::map<std::pair<std::string, value_kind>, std::uint32_t> column_numbers_;
   std::vector<planned_column> columns_;
   std::vector<std::uint32_t> next_value_;  // One index into `values_` per column.

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "columns/piece_table.h"
+#include "columns/fragment_table.h"
 #include "oklog/columns/text_span.h"
 
 namespace oklog::columns {
@@ -21,11 +21,11 @@ struct cut_line {
 struct cut_text {
   std::string_view text;
   std::vector<cut_line> lines;
-  std::vector<piece_number> path;  // The pieces of all lines, concatenated.
+  std::vector<fragment_number> path;  // The pieces of all lines, concatenated.
   std::vector<text_span> values;   // One entry for each piece in `path` that has a value.
 
   std::string_view view(text_span span) const { return {text.data() + span.begin, span.size}; }
-  std::span<const piece_number> path_of(const cut_line& line) const {
+  std::span<const fragment_number> path_of(const cut_line& line) const {
     return {path.data() + line.first_piece, line.pieces};
   }
 };

@@ -54,7 +54,7 @@ struct encoder::state {
   outcome finish_frames(const block_sizes& sizes, std::string_view text, std::string& frames);
 
   line_rules& rules;
-  piece_table pieces;
+  fragment_table pieces;
   cut_text cut;
   line_cutter cutter{rules, pieces, cut};
   level_cache levels;

@@ -10,7 +10,7 @@ constexpr std::size_t level_key_bytes_max = 128;
 
 }  // namespace
 
-void level_cache::find_levels(const cut_text& cut, const piece_table& pieces,
+void level_cache::find_levels(const cut_text& cut, const fragment_table& pieces,
                               std::vector<std::string_view>& out) {
   keys_.clear();
   levels_.clear();
@@ -42,9 +42,9 @@ std::string_view level_cache::remembered(Find&& find) {
   return levels_[number];
 }
 
-std::string_view level_cache::level_of_object(const cut_text& cut, const piece_table& pieces,
+std::string_view level_cache::level_of_object(const cut_text& cut, const fragment_table& pieces,
                                               const cut_line& line) {
-  const std::span<const piece_number> path = cut.path_of(line);
+  const std::span<const fragment_number> path = cut.path_of(line);
   const text_span* const values = cut.values.data() + line.first_value;
   bool has_message = false;
   key_.clear();
@@ -70,13 +70,14 @@ std::string_view level_cache::level_of_object(const cut_text& cut, const piece_t
 }
 
 // Returns the level of the line's JSON object alone, with its message fields emptied.
-std::string_view level_cache::level_without_messages(const cut_text& cut, const piece_table& pieces,
+std::string_view level_cache::level_without_messages(const cut_text& cut,
+                                                     const fragment_table& pieces,
                                                      const cut_line& line) {
   const text_span* value = cut.values.data() + line.first_value;
   emptied_.clear();
-  for (const piece_number number : cut.path_of(line)) {
+  for (const fragment_number number : cut.path_of(line)) {
     const piece& p = pieces[number];
-    if (p.object_begin != piece_key::nowhere) {
+    if (p.object_begin != fragment_key::nowhere) {
       emptied_ = p.literal.substr(p.object_begin);
     } else {
       emptied_ += p.literal;

@@ -17,13 +17,13 @@ class level_cache {
   level_cache(line_rules& rules, std::uint64_t seed) : rules_(rules), keys_(seed) {}
 
   // Sets `out` to the levels of the lines, with one entry per line.
-  void find_levels(const cut_text& cut, const piece_table& pieces,
+  void find_levels(const cut_text& cut, const fragment_table& pieces,
                    std::vector<std::string_view>& out);
 
  private:
-  std::string_view level_of_object(const cut_text& cut, const piece_table& pieces,
+  std::string_view level_of_object(const cut_text& cut, const fragment_table& pieces,
                                    const cut_line& line);
-  std::string_view level_without_messages(const cut_text& cut, const piece_table& pieces,
+  std::string_view level_without_messages(const cut_text& cut, const fragment_table& pieces,
                                           const cut_line& line);
   template <class Find>
   std::string_view remembered(Find&& find);

@@ -20,12 +20,12 @@ constexpr std::size_t token_context_bytes = 12;
 // Returns the first follower of `current` whose literal occurs at `at` and that `fits` accepts, or
 // `line_begin_piece` if there is none. The match moves up the list, so that it is tried sooner.
 template <class Fits>
-inline piece_number find_follower(piece_table& pieces, piece_number current, const char* at,
-                                  const char* end, Fits&& fits) {
-  std::vector<piece_number>& followers = pieces[current].followers;
+inline fragment_number find_follower(fragment_table& pieces, fragment_number current,
+                                     const char* at, const char* end, Fits&& fits) {
+  std::vector<fragment_number>& followers = pieces[current].followers;
   const std::size_t count = std::min(followers.size(), followers_tried_max);
   for (std::size_t i = 0; i < count; ++i) {
-    const piece_number number = followers[i];
+    const fragment_number number = followers[i];
     const piece& p = pieces[number];
     const std::size_t size = p.literal.size();
     if (size > static_cast<std::size_t>(end - at) || !same_bytes({at, size}, p.literal)) continue;
@@ -102,7 +102,7 @@ bool line_cutter::follow_front() {
   const char* at = line_.data();
   const char* const end = at + line_.size();
   std::size_t next_field = 0;
-  piece_number current = line_begin_piece;
+  fragment_number current = line_begin_piece;
   while (true) {
     const char* value_end = nullptr;
     current = find_follower(pieces_, current, at, end, [&](const piece& p, const char* value) {
@@ -142,7 +142,7 @@ const char* line_cutter::front_value_end(const piece& p, const char* value,
 }
 
 // Does not consult `rules_`, because a JSON value cannot affect how the rest of the line is parsed.
-bool line_cutter::follow_object(piece_number current, const char* at) {
+bool line_cutter::follow_object(fragment_number current, const char* at) {
   const char* const end = line_.data() + line_.size();
   const char* const readable = out_.text.data() + out_.text.size();
   while (true) {
@@ -217,7 +217,7 @@ void line_cutter::add_piece(std::size_t value, std::size_t size) {
   key_.in_object = value > object_;
   const bool enters = key_.in_object && literal_begin_ <= object_;
   key_.object_begin =
-      enters ? static_cast<std::uint32_t>(object_ - literal_begin_) : piece_key::nowhere;
+      enters ? static_cast<std::uint32_t>(object_ - literal_begin_) : fragment_key::nowhere;
   const bool first = out_.path.size() == out_.lines.back().first_piece;
   out_.path.push_back(pieces_.add(first ? line_begin_piece : out_.path.back(), key_));
   if (key_.has_value) add_value(line_.data() + value, line_.data() + value + size);

@@ -9,14 +9,14 @@
 #include <vector>
 
 #include "columns/cut_text.h"
-#include "columns/piece_table.h"
+#include "columns/fragment_table.h"
 #include "oklog/columns/line_rules.h"
 
 namespace oklog::columns {
 
 class line_cutter {
  public:
-  line_cutter(line_rules& rules, piece_table& pieces, cut_text& out)
+  line_cutter(line_rules& rules, fragment_table& pieces, cut_text& out)
       : rules_(rules), pieces_(pieces), out_(out) {}
 
   // Starts a new block and discards all previous lines and pieces.
@@ -30,7 +30,7 @@ class line_cutter {
   bool cut();
   bool follow_front();
   const char* front_value_end(const piece& p, const char* value, std::size_t next_field) const;
-  bool follow_object(piece_number current, const char* at);
+  bool follow_object(fragment_number current, const char* at);
   bool take_apart();
   void add_tokens(std::size_t end);
   void add_piece(std::size_t value, std::size_t size);
@@ -39,7 +39,7 @@ class line_cutter {
   void undo();
 
   line_rules& rules_;
-  piece_table& pieces_;
+  fragment_table& pieces_;
   cut_text& out_;
 
   // The state of the current line.
@@ -48,10 +48,10 @@ class line_cutter {
   std::vector<line_value> fields_;
 
   std::size_t literal_begin_ = 0;
-  piece_key key_;
+  fragment_key key_;
   std::string token_name_;
 
-  std::vector<piece_number> checked_path_;  // The last piece sequence without duplicate names.
+  std::vector<fragment_number> checked_path_;  // The last piece sequence without duplicate names.
 };
 
 }  // namespace oklog::columns

@@ -51,7 +51,7 @@ result<> line_paths::load() {
 
 bool line_paths::walk(std::string_view first_steps, std::string_view other_steps) {
   const std::uint32_t lines = block_.contents().lines;
-  const std::span<const piece_graph::run> all = graph_.runs();
+  const std::span<const fragment_graph::run> all = graph_.runs();
   run_uses_.assign(all.size(), 0);
   line_begins_.resize(std::size_t{lines} + 1);
   if (all.size() == 2 && all[0].followers.size == 1 && all[1].followers.size == 0) {
@@ -68,9 +68,9 @@ bool line_paths::walk(std::string_view first_steps, std::string_view other_steps
 }
 
 void line_paths::link_runs() {
-  const std::span<const piece_graph::run> all = graph_.runs();
+  const std::span<const fragment_graph::run> all = graph_.runs();
   links_.resize(graph_.follower_count());
-  for (const piece_graph::run& run : all) {
+  for (const fragment_graph::run& run : all) {
     link* out = links_.data() + run.followers.begin;
     for (const std::uint32_t next : graph_.followers_of(run)) {
       *out++ = {static_cast<std::uint16_t>(next),
@@ -86,7 +86,7 @@ bool line_paths::follow_steps(std::string_view first_steps, std::string_view oth
   if (path_.size() < most) path_.resize(most);
   std::uint16_t* const path = path_.data();
   const link* const links = links_.data();
-  const piece_graph::range first = graph_.runs().front().followers;
+  const fragment_graph::range first = graph_.runs().front().followers;
   std::uint32_t size = 0;
   for (std::uint32_t line = 0; line < lines; ++line) {
     line_begins_[line] = size;
@@ -108,7 +108,7 @@ bool line_paths::uses_all_values() {
   const std::vector<column_info>& all = block_.contents().columns;
   column_uses_.assign(all.size(), 0);
   for (std::size_t run = 0; run < run_uses_.size(); ++run) {
-    for (const piece_graph::piece& piece : graph_.pieces_of(graph_.runs()[run])) {
+    for (const fragment_graph::piece& piece : graph_.pieces_of(graph_.runs()[run])) {
       for (const std::uint32_t column : graph_.columns_of(piece)) {
         column_uses_[column] += run_uses_[run];
       }
@@ -129,8 +129,8 @@ void line_paths::occurrences(std::span<const std::uint32_t> wanted, std::vector<
   }
   found_.clear();
   found_begins_.assign(1, 0);
-  for (const piece_graph::run& run : graph_.runs()) {
-    for (const piece_graph::piece& piece : graph_.pieces_of(run)) {
+  for (const fragment_graph::run& run : graph_.runs()) {
+    for (const fragment_graph::piece& piece : graph_.pieces_of(run)) {
       for (const std::uint32_t column : graph_.columns_of(piece)) {
         if (is_wanted_[column]) found_.push_back(column);
       }
@@ -176,14 +176,14 @@ bool line_paths::forms(std::size_t forms_max, line_forms& out) const {
   return true;
 }
 
-std::vector<form_piece> line_paths::pieces_of(std::span<const std::uint16_t> path) const {
-  static_assert(form_piece::no_column == piece_graph::no_column);
+std::vector<form_fragment> line_paths::pieces_of(std::span<const std::uint16_t> path) const {
+  static_assert(form_fragment::no_column == fragment_graph::no_column);
   std::size_t count = 0;
   for (const std::uint16_t run : path) count += graph_.runs()[run].pieces.size;
-  std::vector<form_piece> pieces;
+  std::vector<form_fragment> pieces;
   pieces.reserve(count);
   for (const std::uint16_t run : path) {
-    for (const piece_graph::piece& piece : graph_.pieces_of(graph_.runs()[run])) {
+    for (const fragment_graph::piece& piece : graph_.pieces_of(graph_.runs()[run])) {
       pieces.push_back({piece.literal, piece.column});
     }
   }

@@ -1,5 +1,5 @@
-// Decodes the sequence of runs (see piece_graph.h) that makes up each line of an open block. load()
-// verifies that the lines together use every value of every column exactly once.
+// Decodes the sequence of runs (see fragment_graph.h) that makes up each line of an open block.
+// load() verifies that the lines together use every value of every column exactly once.
 #pragma once
 
 #include <algorithm>
@@ -8,8 +8,8 @@
 #include <span>
 #include <vector>
 
+#include "columns/fragment_graph.h"
 #include "columns/open_block.h"
-#include "columns/piece_graph.h"
 #include "oklog/columns/line_forms.h"
 
 namespace oklog::columns {
@@ -20,7 +20,7 @@ class line_paths {
   // Must be called after a block has been opened.
   void reset() { has_graph_ = loaded_ = false; }
   result<> load_graph();
-  const piece_graph& graph() const { return graph_; }
+  const fragment_graph& graph() const { return graph_; }
   // Loads the graph and the paths. All methods below require a successful load().
   result<> load();
 
@@ -47,12 +47,12 @@ class line_paths {
   void link_runs();
   bool follow_steps(std::string_view first_steps, std::string_view other_steps);
   bool uses_all_values();
-  std::vector<form_piece> pieces_of(std::span<const std::uint16_t> path) const;
+  std::vector<form_fragment> pieces_of(std::span<const std::uint16_t> path) const;
 
   open_block& block_;
   bool loaded_ = false;
   bool has_graph_ = false;
-  piece_graph graph_;
+  fragment_graph graph_;
   std::vector<link> links_;
   std::vector<std::uint16_t> path_;  // The runs of all lines. May have unused space at the end.
   std::vector<std::uint32_t> line_begins_;  // Offsets into `path_`, one per line plus the end.

@@ -41,17 +41,17 @@ value_alphabet alphabet_of(column_type type, const column_layout& layout) {
 
 // Returns a flag for each run that is set if the run can follow a piece that satisfies `holds`.
 template <class Holds>
-std::vector<bool> runs_after(const piece_graph& graph, const Holds& holds) {
+std::vector<bool> runs_after(const fragment_graph& graph, const Holds& holds) {
   std::vector<bool> found(graph.runs().size());
-  for (const piece_graph::run& run : graph.runs()) {
+  for (const fragment_graph::run& run : graph.runs()) {
     if (!holds(graph.pieces_of(run).back())) continue;
     for (const std::uint32_t next : graph.followers_of(run)) found[next] = true;
   }
   return found;
 }
 
-bool piece_has_value(const piece_graph::piece& piece) {
-  return piece.column != piece_graph::no_column;
+bool piece_has_value(const fragment_graph::piece& piece) {
+  return piece.column != fragment_graph::no_column;
 }
 
 }  // namespace
@@ -73,14 +73,14 @@ result<> word_search::find(std::vector<word_mark>& out) {
 }
 
 void word_search::find_crossings() {
-  const piece_graph& graph = paths_.graph();
+  const fragment_graph& graph = paths_.graph();
   const std::vector<bool> within_line = runs_after(graph, piece_has_value);
-  const auto out_to = [&](const piece_graph::piece& next) {
+  const auto out_to = [&](const fragment_graph::piece& next) {
     return overlap_.out_of(next.literal, !piece_has_value(next));
   };
   for (std::size_t number = 0; number < graph.runs().size(); ++number) {
-    const piece_graph::run& run = graph.runs()[number];
-    const std::span<const piece_graph::piece> pieces = graph.pieces_of(run);
+    const fragment_graph::run& run = graph.runs()[number];
+    const std::span<const fragment_graph::piece> pieces = graph.pieces_of(run);
     for (std::size_t i = 0; i < pieces.size() && piece_has_value(pieces[i]); ++i) {
       word_crossings& ends = columns_[pieces[i].column].ends;
       ends.into |= overlap_.into(pieces[i].literal, i == 0 && !within_line[number]);
@@ -168,18 +168,18 @@ void word_search::search_values(std::span<const std::string_view> values,
 }
 
 // Returns true if a match may begin in or before the piece's value and continue past its end.
-bool word_search::may_leave(const piece_graph::piece& piece) const {
+bool word_search::may_leave(const fragment_graph::piece& piece) const {
   return piece_has_value(piece) && columns_[piece.column].ends.out_of != 0;
 }
 
 void word_search::plan_steps() {
-  const piece_graph& graph = paths_.graph();
+  const fragment_graph& graph = paths_.graph();
   const std::vector<bool> entered =
-      runs_after(graph, [this](const piece_graph::piece& p) { return may_leave(p); });
+      runs_after(graph, [this](const fragment_graph::piece& p) { return may_leave(p); });
   step_begins_.assign(1, 0);
   for (std::size_t number = 0; number < graph.runs().size(); ++number) {
     bool goes_on = entered[number];
-    for (const piece_graph::piece& piece : graph.pieces_of(graph.runs()[number])) {
+    for (const fragment_graph::piece& piece : graph.pieces_of(graph.runs()[number])) {
       step s{piece.literal, overlap_.after(0, piece.literal),
              word_.find(piece.literal) != std::string_view::npos};
       if (piece_has_value(piece) && !columns_[piece.column].holds.empty())
@@ -193,7 +193,7 @@ void word_search::plan_steps() {
 
 void word_search::mark_lines(std::span<word_mark> out) {
   const word_mark across = word_.spellings().size() == 1 ? word_mark::yes : word_mark::maybe;
-  word_places places = 0;
+  prefix_match_bits places = 0;
   std::uint32_t last_line = 0;
   paths_.for_each_use(step_begins_, [&](std::uint32_t line, std::uint32_t number) {
     const step& s = steps_[number];
@@ -206,13 +206,13 @@ void word_search::mark_lines(std::span<word_mark> out) {
 }
 
 // Advances the partial matches in `places` past the piece. Returns true if one of them completes.
-inline bool word_search::follow(const step& s, word_places& places) const {
-  const word_places before = std::exchange(places, 0);
+inline bool word_search::follow(const step& s, prefix_match_bits& places) const {
+  const prefix_match_bits before = std::exchange(places, 0);
   const bool in_literal = overlap_.completes(before, s.literal);
   if (s.column == nullptr || !s.column->ends.any()) return in_literal;
   const std::string_view value = s.column->texts[s.column->next];
-  const word_places into = before == 0 ? s.begun : overlap_.after(before, s.literal);
-  if (const word_places out_of = s.column->ends.out_of; out_of != 0)
+  const prefix_match_bits into = before == 0 ? s.begun : overlap_.after(before, s.literal);
+  if (const prefix_match_bits out_of = s.column->ends.out_of; out_of != 0)
     places = overlap_.after(into, value) & out_of;
   return in_literal || overlap_.completes(into, value);
 }

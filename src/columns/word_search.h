@@ -36,7 +36,7 @@ class word_search {
   // Describes a piece that may contain part of the word.
   struct step {
     std::string_view literal;
-    word_places begun = 0;              // The partial matches at the end of the literal.
+    prefix_match_bits begun = 0;        // The partial matches at the end of the literal.
     bool holds = false;                 // True if the literal contains the whole word.
     searched_column* column = nullptr;  // Null if the value contains no part of the word.
   };
@@ -46,10 +46,10 @@ class word_search {
   result<> search_dictionary(std::uint32_t number);
   result<bool> may_touch(std::uint32_t number);
   void search_values(std::span<const std::string_view> values, searched_column& column) const;
-  bool may_leave(const piece_graph::piece& piece) const;
+  bool may_leave(const fragment_graph::piece& piece) const;
   void plan_steps();
   void mark_lines(std::span<word_mark> out);
-  bool follow(const step& s, word_places& places) const;
+  bool follow(const step& s, prefix_match_bits& places) const;
 
   open_block& block_;
   column_decoder& decoder_;

@@ -112,17 +112,17 @@ hash128 digest_of(const slice_digests& all) {
   return xxh3_128(bytes);
 }
 
-const edition* shelf::newest(const title& of) const {
+const edition* document_set::newest(const title& of) const {
   const auto at = documents_.find(of);
   return at == documents_.end() ? nullptr : &at->second.front();
 }
 
-const edition* shelf::find(const title& of) const {
+const edition* document_set::find(const title& of) const {
   const edition* const e = newest(of);
   return e == nullptr || e->deleted ? nullptr : e;
 }
 
-std::map<std::string, const edition*> shelf::all_newest(std::string_view kind) const {
+std::map<std::string, const edition*> document_set::all_newest(std::string_view kind) const {
   std::map<std::string, const edition*> found;
   for (auto at = documents_.lower_bound({std::string(kind), ""});
        at != documents_.end() && at->first.kind == kind; ++at) {
@@ -131,18 +131,18 @@ std::map<std::string, const edition*> shelf::all_newest(std::string_view kind) c
   return found;
 }
 
-std::map<std::string, const edition*> shelf::all(std::string_view kind) const {
+std::map<std::string, const edition*> document_set::all(std::string_view kind) const {
   std::map<std::string, const edition*> found = all_newest(kind);
   std::erase_if(found, [](const auto& one) { return one.second->deleted; });
   return found;
 }
 
-std::vector<edition> shelf::history(const title& of) const {
+std::vector<edition> document_set::history(const title& of) const {
   const auto at = documents_.find(of);
   return at == documents_.end() ? std::vector<edition>() : at->second;
 }
 
-result<> shelf::has_room(const title& of, const edition& next) const {
+result<> document_set::has_room(const title& of, const edition& next) const {
   const quota& most = quota_of(of);
   std::size_t names = 0;
   std::size_t in_force = 0;
@@ -170,7 +170,7 @@ result<> shelf::has_room(const title& of, const edition& next) const {
   return {};
 }
 
-bool shelf::past_is_full() const {
+bool document_set::past_is_full() const {
   std::size_t all = 0;
   std::size_t saved = 0;
   for (const auto& [t, editions] : documents_) {
@@ -182,7 +182,8 @@ bool shelf::past_is_full() const {
   return all >= past_bytes_max || saved >= saved_past_bytes_max;
 }
 
-result<edition> shelf::write(const title& of, edition next, const ulid& fresh, bool keeps_state) {
+result<edition> document_set::write(const title& of, edition next, const ulid& fresh,
+                                    bool keeps_state) {
   if (!valid_name(of.kind) || !valid_name(of.name)) {
     return fail(
         errc::invalid,
@@ -212,7 +213,7 @@ result<edition> shelf::write(const title& of, edition next, const ulid& fresh, b
   return next;
 }
 
-bool shelf::merge(const shelf& other) {
+bool document_set::merge(const document_set& other) {
   std::map<title, std::vector<edition>> before;  // The old state of documents that may change.
   for (const auto& [t, theirs] : other.documents_) {
     std::vector<edition>& ours = documents_[t];
@@ -228,7 +229,7 @@ bool shelf::merge(const shelf& other) {
 
 // Drops superseded versions, oldest first. Whether a version is kept depends only on newer
 // versions, so all nodes keep the same versions regardless of the order of arrival.
-void shelf::forget_past() {
+void document_set::forget_past() {
   struct past {
     ulid id;
     const title* of;
@@ -265,7 +266,7 @@ void shelf::forget_past() {
   }
 }
 
-slice_digests shelf::digests() const {
+slice_digests document_set::digests() const {
   std::vector<hash128_stream> streams(slices);
   for (const auto& [t, editions] : documents_) {
     hash128_stream& h = streams[slice_of(t)];
@@ -277,15 +278,15 @@ slice_digests shelf::digests() const {
   return all;
 }
 
-shelf shelf::only(const slice_set& which) const {
-  shelf some;
+document_set document_set::only(const slice_set& which) const {
+  document_set some;
   for (const auto& [t, editions] : documents_) {
     if (which[slice_of(t)]) some.documents_.emplace(t, editions);
   }
   return some;
 }
 
-slice_set shelf::first_of(const slice_set& which, std::size_t bytes) const {
+slice_set document_set::first_of(const slice_set& which, std::size_t bytes) const {
   std::array<std::size_t, slices> sizes{};
   for (const auto& [t, editions] : documents_) {
     for (const edition& e : editions) sizes[slice_of(t)] += bytes_of(e);
@@ -418,7 +419,7 @@ bool is_paused(std::string_view text) {
   return flag_in(parse_json(text), "paused");
 }
 
-std::string shelf::to_json() const {
+std::string document_set::to_json() const {
   ordered_json all = ordered_json::array();
   for (const auto& [t, editions] : documents_) {
     ordered_json versions = ordered_json::array();
@@ -432,7 +433,7 @@ std::string shelf::to_json() const {
   return json_text(whole) + "\n";
 }
 
-result<shelf> shelf::parse(std::string_view text) {
+result<document_set> document_set::parse(std::string_view text) {
   const error damaged = fail(errc::corruption, "the documents are damaged or in an unknown format");
   const json whole = parse_json(text);
   if (!member_in(whole, "format").is_number_unsigned()) return damaged;
@@ -441,7 +442,7 @@ result<shelf> shelf::parse(std::string_view text) {
   }
   const json& all = member_in(whole, "documents");
   if (!all.is_array()) return damaged;
-  shelf read;
+  document_set read;
   for (const json& one : all) {
     const title t{text_in(one, "kind"), text_in(one, "name")};
     const json& versions = list_in(one, "versions");

@@ -90,7 +90,7 @@ awaitable<result<std::unique_ptr<stream>>> tls_client(environment env,
 }
 
 std::unique_ptr<listener> tls_listener(environment env, std::unique_ptr<listener> plain,
-                                       tls_terms terms) {
+                                       tls_policy terms) {
   // Use only half of the CPUs for handshakes, because the event loop also needs one.
   const unsigned at_once = std::max(env.loop.pool_threads(lane::search) / 2, 1U);
   auto acceptor =

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
+#include "env/handshake_limiter.h"
 #include "env/tls_engine.h"
-#include "env/tls_turns.h"
 #include "oklog/base/seldom.h"
 #include "oklog/env/event.h"
 #include "oklog/env/tls.h"
@@ -16,7 +16,7 @@ namespace oklog::env {
 
 // Holds the state that all connections of one listener share.
 struct tls_acceptor {
-  tls_acceptor(environment e, tls_terms t, std::uint16_t local_port, unsigned at_once)
+  tls_acceptor(environment e, tls_policy t, std::uint16_t local_port, unsigned at_once)
       : env(e), terms(std::move(t)), port(local_port), turns(at_once) {}
 
   void note_handshake(const endpoint& client, std::string_view problem);
@@ -25,9 +25,9 @@ struct tls_acceptor {
   void report_failure(const endpoint& client, std::string reason, bool abandoned) const;
 
   environment env;
-  tls_terms terms;
+  tls_policy terms;
   std::uint16_t port;
-  tls_turns turns;
+  handshake_limiter turns;
   // These members rate-limit the log messages.
   seldom bad_certificates;
   seldom failures;

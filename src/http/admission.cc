@@ -108,7 +108,7 @@ std::optional<refusal> admission::admit(request& req, const router::match& match
   }
   if (state_.keeper == nullptr) return std::nullopt;
   if (const auto denied = state_.keeper->admit(req, *match.found)) return denied;
-  const bool anonymous = req.who->by == access::proof_kind::open_line;
+  const bool anonymous = req.who->by == access::auth_method::open_line;
   if (by_page && saves && anonymous && !is_sure_name(req.host, limits_)) {
     return page_needs_known_host;
   }

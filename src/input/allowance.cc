@@ -86,7 +86,7 @@ result<> allow(allowance& to, const std::string& word) {
 
 allowance usual_allowance() {
   allowance usual;
-  usual.files = allowed_places{system_logs, container_logs};
+  usual.files = allowed_paths{system_logs, container_logs};
   return usual;
 }
 
@@ -95,7 +95,7 @@ result<allowance> parse_allowance(const std::vector<std::string>& words) {
   const auto is_none = [](const std::string& word) { return lower_case(word) == "none"; };
   allowance out = usual_allowance();
   if (std::any_of(all.begin(), all.end(), is_none))
-    out = {allowed_places(), false, false, false, false};
+    out = {allowed_paths(), false, false, false, false};
   for (const std::string& word : all) {
     TRY(allow(out, word));
   }
@@ -107,7 +107,7 @@ std::string to_text(const allowance& a) {
   std::string out;
   const auto add = [&out](const std::string& what) { out += (out.empty() ? "" : ", ") + what; };
   if (!a.files) add("all files");
-  for (const std::string& place : a.files.value_or(allowed_places())) {
+  for (const std::string& place : a.files.value_or(allowed_paths())) {
     add(place == container_logs ? "containers" : place);
   }
   if (a.journal) add("journald");
@@ -118,7 +118,7 @@ std::string to_text(const allowance& a) {
   return out.empty() ? "nothing" : out;
 }
 
-bool leads_within(const allowed_places& places, std::string_view directory) {
+bool leads_within(const allowed_paths& places, std::string_view directory) {
   if (lies_within(places, directory)) return true;
   if (!directory.starts_with('/')) return false;
   if (directory == "/") return !places.empty();
@@ -130,7 +130,7 @@ bool leads_within(const allowed_places& places, std::string_view directory) {
   });
 }
 
-bool lies_within(const allowed_places& places, std::string_view path) {
+bool lies_within(const allowed_paths& places, std::string_view path) {
   if (!path.starts_with('/')) return false;
   const std::string normal = normal_path(path);
   return std::any_of(places.begin(), places.end(),

@@ -201,7 +201,7 @@ std::vector<std::string> host_lines(const host_sample& before, const host_sample
   std::vector<std::string> out;
   if (now.processor.all() > 0) out.push_back(processor_line(before, now));
   if (now.memory_bytes > 0) out.push_back(memory_line(now));
-  for (const host_sample::disk_room& r : now.rooms) {
+  for (const host_sample::mount_space& r : now.rooms) {
     const auto used = static_cast<double>(r.space.used_bytes);  // Calculated as in df.
     out.push_back("metric=disk mount=" + word(r.mount) +
                   " used_percent=" + percent(used, used + static_cast<double>(r.space.free_bytes)) +

@@ -30,7 +30,7 @@ struct host_sample {
     std::uint64_t sent_bytes = 0;
     std::uint64_t errors = 0;
   };
-  struct disk_room {
+  struct mount_space {
     std::string mount;
     env::disk_space space;
   };
@@ -44,7 +44,7 @@ struct host_sample {
   std::uint64_t free_swap_bytes = 0;
   std::map<std::string, disk_traffic> disks;
   std::map<std::string, network_traffic> networks;
-  std::vector<disk_room> rooms;
+  std::vector<mount_space> rooms;
   std::string error;  // Names a file that could not be read. Empty on success.
 };
 

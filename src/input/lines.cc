@@ -304,9 +304,9 @@ env::awaitable<void> line_input::hand_over(piece p, sink* to) {
 }
 
 env::awaitable<void> line_input::hand_over_held(sink* to) {
-  std::deque<held_piece> all = std::move(held_);
+  std::deque<held_chunk> all = std::move(held_);
   held_.clear();
-  for (held_piece& h : all) {
+  for (held_chunk& h : all) {
     h.p.text = h.text;
     position nowhere;
     const auto added =

@@ -31,7 +31,7 @@ bool label_stands_for(std::string_view name, const std::string& wanted) {
 
 }  // namespace
 
-delivery::delivery(delivery_terms terms, std::string_view body)
+delivery::delivery(delivery_options terms, std::string_view body)
     : terms_(std::move(terms)), body_(body), first_arrival_ms_(terms_.now_ms) {}
 
 void delivery::set_labels(std::vector<label> labels) {

@@ -63,9 +63,9 @@ std::optional<std::vector<std::string_view>> split_counted_frames(std::string_vi
   return messages;
 }
 
-void add_syslog_frames(const std::vector<std::string_view>& messages, const posted_terms& terms,
+void add_syslog_frames(const std::vector<std::string_view>& messages, const post_options& terms,
                        delivery& to) {
-  syslog_terms how;
+  syslog_parse_options how;
   how.logplex = is_logplex(terms.content_type);
   how.dates = terms.dates == line_dates::now ? syslog_dates::ignored : syslog_dates::as_written;
   how.labels = terms.labels;
@@ -144,7 +144,7 @@ error envelope_on_wrong_route(envelope_kind kind) {
 
 class envelope_reader {
  public:
-  envelope_reader(const posted_terms& terms, delivery& to, firehose_progress* progress)
+  envelope_reader(const post_options& terms, delivery& to, firehose_progress* progress)
       : terms_(terms), to_(to), progress_(progress) {}
 
   result<> read(drain_envelope& from) {
@@ -256,7 +256,7 @@ class envelope_reader {
     return {};
   }
 
-  const posted_terms& terms_;
+  const post_options& terms_;
   delivery& to_;
   firehose_progress* progress_;
   std::uint64_t unpacked_bytes_left_ = unpacked_bytes_max;
@@ -268,7 +268,7 @@ bool is_logplex(std::string_view content_type) {
   return fold_ascii(content_type).starts_with("application/logplex-");
 }
 
-result<> decode_posted(std::string_view body, const posted_terms& terms, delivery& to,
+result<> decode_posted(std::string_view body, const post_options& terms, delivery& to,
                        firehose_progress* progress) {
   TRY(check_posted_type(terms.content_type, body));
   if (terms.dates == line_dates::now) to.use_exact_arrival_time();

@@ -58,7 +58,7 @@ struct syslog_reader::memory {
   };
 
   // --- State that is kept across deliveries
-  syslog_terms terms;
+  syslog_parse_options terms;
   std::unordered_map<std::uint64_t, sender_clock> clocks;  // Keyed by a hash of machine and host.
   std::unordered_set<std::uint64_t> programs;              // Hashes of this hour's programs.
   std::uint64_t hour = 0;
@@ -166,7 +166,7 @@ void syslog_reader::memory::add_fields(const syslog_message& m) {
     append_sent_level(fields, m.text, level_of_syslog(*m.severity), may_be_default(m));
 }
 
-syslog_reader::syslog_reader(syslog_terms terms) : m_(std::make_unique<memory>()) {
+syslog_reader::syslog_reader(syslog_parse_options terms) : m_(std::make_unique<memory>()) {
   m_->terms = std::move(terms);
 }
 syslog_reader::~syslog_reader() = default;

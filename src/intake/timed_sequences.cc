@@ -18,7 +18,7 @@ constexpr std::uint64_t ns_per_microsecond = 1000;
 // `last` each use a quarter of the sequence numbers, and `within` uses the middle half.
 enum class request_turn : std::uint8_t { first = 0, within = 1, last = 3 };
 
-struct sent_span {
+struct sent_range {
   std::uint64_t first_ns = std::numeric_limits<std::uint64_t>::max();
   std::uint64_t last_ns = 0;
 
@@ -126,8 +126,8 @@ class sequence_planner {
   std::span<const timed_entry> entries_;
   std::uint64_t key_;
   std::vector<std::uint64_t> numbers_;
-  std::vector<sent_span> streams_;
-  sent_span whole_;
+  std::vector<sent_range> streams_;
+  sent_range whole_;
   std::uint64_t records_ = 0;
   bool has_fractions_ = false;
 };

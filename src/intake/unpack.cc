@@ -48,7 +48,7 @@ bool has_zlib_header(std::string_view body) {
 }
 
 result<std::string> unpack_snappy(std::string_view packed, std::uint64_t bytes_max,
-                                  room_share* room) {
+                                  memory_reservation* room) {
   std::size_t size = 0;
   const bool told = snappy::GetUncompressedLength(packed.data(), packed.size(), &size);
   if (told && size > bytes_max) return exceeds_unpacked_limit(bytes_max);
@@ -76,7 +76,7 @@ std::string packing_of(std::string_view encoding, std::string_view body) {
 }
 
 result<std::string> unpack(std::string_view packing, std::string_view packed,
-                           std::uint64_t bytes_max, room_share* room) {
+                           std::uint64_t bytes_max, memory_reservation* room) {
   const std::string name = fold_ascii(packing);
   const auto text = open_packed(name, packed);
   if (text == nullptr && name == "snappy") return unpack_snappy(packed, bytes_max, room);

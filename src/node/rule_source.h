@@ -10,7 +10,7 @@
 
 namespace oklog::node {
 
-struct rule_piece : api::records_piece {
+struct rule_chunk : api::response_chunk {
   // The address of a running ingester whose live stream cannot be read, if any. It is set only in
   // chunks that have a coverage summary.
   std::string unfollowed;
@@ -23,7 +23,7 @@ struct rule_piece : api::records_piece {
 class rule_source {
  public:
   // This must call a named coroutine rather than be a coroutine itself. An error ends the stream.
-  using taker = std::function<env::awaitable<result<>>(const rule_piece&)>;
+  using taker = std::function<env::awaitable<result<>>(const rule_chunk&)>;
 
   virtual ~rule_source() = default;
   // Passes `take` the chunks that /store/records/follow would send, including labels, and the late

@@ -26,7 +26,7 @@ constexpr std::size_t all_refused_min = 32;
 
 const std::vector<std::string_view> elastic_settings{"json", "gzip", "pipeline"};
 
-struct elastic_place {
+struct elastic_endpoint {
   std::string url;  // The _bulk URL, including its parameters.
   time_name index;
   settings how;  // Includes the user name from the address.
@@ -55,9 +55,9 @@ result<> check_index(std::string_view name) {
 }
 
 // es://[USER@]HOST[:PORT][/BEFORE]/INDEX
-result<elastic_place> parse_elastic(const std::string& address, const settings& how) {
+result<elastic_endpoint> parse_elastic(const std::string& address, const settings& how) {
   TRY(check_names(how, elastic_settings, external_client::names()));
-  elastic_place out;
+  elastic_endpoint out;
   out.how = how;
   const bool tls = address.starts_with("es+https:");
   std::string_view rest(address);
@@ -129,7 +129,7 @@ struct bulk_work {
 
 class elastic final : public output {
  public:
-  elastic(env::environment env, elastic_place place, std::string shown)
+  elastic(env::environment env, elastic_endpoint place, std::string shown)
       : env_(env), place_(std::move(place)), shown_(std::move(shown)), server_(env, place_.how) {}
 
   terms wants() const override {
@@ -155,7 +155,7 @@ class elastic final : public output {
   }
 
   env::environment env_;
-  const elastic_place place_;
+  const elastic_endpoint place_;
   const std::string shown_;
   external_client server_;
   std::size_t bytes_max_ = ~std::size_t{0};  // The request size limit, learned from 413 responses.

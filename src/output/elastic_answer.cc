@@ -89,7 +89,7 @@ std::string_view field_in(std::string_view reason) {
   return take_until(reason, ']');
 }
 
-class answer_reader {
+class bulk_response_parser {
  public:
   result<std::vector<bulk_item>> read(std::string_view body, std::size_t documents) {
     while (!body.empty() && static_cast<unsigned char>(body.back()) <= ' ') body.remove_suffix(1);
@@ -173,7 +173,7 @@ class answer_reader {
 }  // namespace
 
 result<std::vector<bulk_item>> read_bulk_answer(std::string_view body, std::size_t documents) {
-  return answer_reader().read(body, documents);
+  return bulk_response_parser().read(body, documents);
 }
 
 }  // namespace oklog::output

@@ -25,7 +25,7 @@ struct kafka_job {
   std::shared_ptr<const batch> records;
   std::shared_ptr<std::vector<bool>> done;
 };
-struct kafka_answer {
+struct kafka_job_result {
   std::uint64_t number = 0;
   result<std::vector<refused_record>> given;
 };
@@ -54,7 +54,7 @@ class kafka_writer {
   kafka_address to_;
   std::unique_ptr<kafka_producer> producer_;  // Used only on the producer thread.
   env::mailbox<kafka_job> jobs_;              // Read by the producer thread.
-  env::mailbox<kafka_answer> answers_;        // Read by the event loop.
+  env::mailbox<kafka_job_result> answers_;    // Read by the event loop.
   std::unique_ptr<env::side_thread> thread_;  // Declared last so that it is destroyed first.
 };
 
@@ -67,7 +67,7 @@ void kafka_writer::begin(kafka_job job) {
 env::awaitable<result<std::vector<refused_record>>> kafka_writer::until_answered(
     std::uint64_t number) {
   while (true) {
-    for (kafka_answer& a : answers_.take()) {
+    for (kafka_job_result& a : answers_.take()) {
       if (a.number == number) co_return std::move(a.given);
     }
     const auto stopped = co_await env::is_cancelled();
@@ -81,7 +81,7 @@ void kafka_writer::run(env::side_thread& thread) {
   while (!thread.stopping()) {
     const std::vector<kafka_job> jobs = jobs_.take();
     for (const kafka_job& job : jobs) {
-      answers_.put({job.number, write_now(job, stopping)}, sizeof(kafka_answer));
+      answers_.put({job.number, write_now(job, stopping)}, sizeof(kafka_job_result));
       thread.wake_loop();
     }
     if (jobs.empty()) thread.wait(-1, poll_interval_max);

@@ -19,42 +19,44 @@ namespace {
 
 constexpr std::string_view field_placeholder = "field.";
 
-struct place_holder {
+struct template_placeholder {
   std::string_view name;
   std::string (*value)(const notice& n);
   bool newer = false;  // True if version 0.4.0 does not support this placeholder.
 };
 
 const std::array place_holders{
-    place_holder{"title", [](const notice& n) { return without_mentions(headline(n)); }},
-    place_holder{"text", [](const notice& n) { return without_mentions(full_text(n)); }},
-    place_holder{"name", notice_name},
-    place_holder{"state",
-                 [](const notice& n) { return std::string(n.fires ? "firing" : "resolved"); }},
-    place_holder{"action",
-                 [](const notice& n) { return std::string(n.fires ? "trigger" : "resolve"); },
-                 true},
-    place_holder{"field", [](const notice& n) { return n.field; }},
-    place_holder{"value", [](const notice& n) { return n.value; }},
-    place_holder{"entry", [](const notice& n) { return n.entry; }},
-    place_holder{"condition", [](const notice& n) { return n.condition; }},
-    place_holder{"count", [](const notice& n) { return std::to_string(n.count); }},
-    place_holder{"since", [](const notice& n) { return format_rfc3339(n.since); }},
-    place_holder{"until", [](const notice& n) { return n.fires ? "" : format_rfc3339(n.until); }},
-    place_holder{"lines", [](const notice& n) { return joined_lines(n.lines); }},
-    place_holder{"link", [](const notice& n) { return n.link; }},
-    place_holder{"id", notice_id},
-    place_holder{"test", [](const notice& n) { return std::string(n.test ? "true" : "false"); },
-                 true},
-    place_holder{"reminder",
-                 [](const notice& n) { return std::string(n.reminder ? "true" : "false"); }, true},
+    template_placeholder{"title", [](const notice& n) { return without_mentions(headline(n)); }},
+    template_placeholder{"text", [](const notice& n) { return without_mentions(full_text(n)); }},
+    template_placeholder{"name", notice_name},
+    template_placeholder{
+        "state", [](const notice& n) { return std::string(n.fires ? "firing" : "resolved"); }},
+    template_placeholder{
+        "action", [](const notice& n) { return std::string(n.fires ? "trigger" : "resolve"); },
+        true},
+    template_placeholder{"field", [](const notice& n) { return n.field; }},
+    template_placeholder{"value", [](const notice& n) { return n.value; }},
+    template_placeholder{"entry", [](const notice& n) { return n.entry; }},
+    template_placeholder{"condition", [](const notice& n) { return n.condition; }},
+    template_placeholder{"count", [](const notice& n) { return std::to_string(n.count); }},
+    template_placeholder{"since", [](const notice& n) { return format_rfc3339(n.since); }},
+    template_placeholder{"until",
+                         [](const notice& n) { return n.fires ? "" : format_rfc3339(n.until); }},
+    template_placeholder{"lines", [](const notice& n) { return joined_lines(n.lines); }},
+    template_placeholder{"link", [](const notice& n) { return n.link; }},
+    template_placeholder{"id", notice_id},
+    template_placeholder{
+        "test", [](const notice& n) { return std::string(n.test ? "true" : "false"); }, true},
+    template_placeholder{"reminder",
+                         [](const notice& n) { return std::string(n.reminder ? "true" : "false"); },
+                         true},
 };
 
 // A part is literal text unless `holder` or `field` is set.
 struct template_part {
   std::size_t at = 0;     // The part's offset in the template.
   std::string_view text;  // For a placeholder, this includes the braces.
-  const place_holder* holder = nullptr;
+  const template_placeholder* holder = nullptr;
   std::string field = {};
 
   bool is_literal() const { return holder == nullptr && field.empty(); }
@@ -92,7 +94,7 @@ result<template_part> parse_placeholder(std::string_view text, std::size_t open)
     part.field = name.substr(field_placeholder.size());
   }
   std::string names;
-  for (const place_holder& p : place_holders) {
+  for (const template_placeholder& p : place_holders) {
     if (p.name == name) part.holder = &p;
     names.append(p.name).append(", ");
   }

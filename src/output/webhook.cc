@@ -12,17 +12,17 @@ namespace {
 
 const std::vector<std::string_view> webhook_settings{"format", "gzip"};
 
-struct hook_place {
+struct webhook_endpoint {
   std::string url;
   bool array = false;
   bool gzip = false;
 };
 
-result<hook_place> parse_hook(const std::string& address, const settings& how) {
+result<webhook_endpoint> parse_hook(const std::string& address, const settings& how) {
   TRY(check_names(how, webhook_settings, external_client::names()));
   TRY(external_client::check(how));
   TRY(http::parse_url(address));
-  hook_place out;
+  webhook_endpoint out;
   out.url = address.substr(0, address.find('#'));
   TRY_LET(out.gzip, yes_or_no(how, "gzip", false));
   const std::string format = setting(how, "format");
@@ -33,7 +33,7 @@ result<hook_place> parse_hook(const std::string& address, const settings& how) {
   return out;
 }
 
-http::client_request hook_request(const hook_place& place, const batch& records,
+http::client_request hook_request(const webhook_endpoint& place, const batch& records,
                                   record_range part) {
   http::client_request what;
   what.method = http::method::post;

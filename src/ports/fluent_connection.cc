@@ -44,7 +44,7 @@ bool is_packed(const intake::fluent_message& m) {
 
 // Messages that are stored as one delivery. A message that requests an ack gets its own delivery.
 struct decoded_messages {
-  intake::delivery_terms terms;
+  intake::delivery_options terms;
   std::vector<intake::fluent_message> from;
   intake::fluent_arrival now;
   std::optional<intake::delivery> all;

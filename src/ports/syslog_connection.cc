@@ -40,7 +40,7 @@ std::unique_ptr<intake::frame_rule> frames_of(const syslog_port_state& shared) {
 
 std::unique_ptr<intake::message_reader> make_message_reader(const syslog_listen& at) {
   if (at.gelf) return std::make_unique<intake::gelf_reader>();
-  intake::syslog_terms terms;
+  intake::syslog_parse_options terms;
   terms.node_zone = at.node_zone;
   return std::make_unique<intake::syslog_reader>(std::move(terms));
 }

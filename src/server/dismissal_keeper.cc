@@ -59,7 +59,8 @@ dismissal_keeper::dismissal_keeper(node_core core, status_reporter& status, http
 // If two nodes write the document at once, one version wins but both stay in its history. Reading
 // the whole history therefore keeps both dismissals, and the next version includes them.
 std::vector<loss::dismissal> dismissal_keeper::in_effect(std::vector<loss::dismissal> added) const {
-  for (const document::edition& version : core_.documents.shelf().history(dismissals_title())) {
+  for (const document::edition& version :
+       core_.documents.document_set().history(dismissals_title())) {
     const json saved = parse_json(version.text);
     for (const json& one : list_in(saved, "dismissals")) {
       if (loss::dismissal d; dismissal_json.read(one, d)) added.push_back(std::move(d));
@@ -97,7 +98,8 @@ env::awaitable<result<>> dismissal_keeper::save(const http::request& by, loss::d
                      "too many subjects were dismissed this week. Dismiss a whole kind instead");
     }
     document::edition next;
-    if (const document::edition* now = core_.documents.shelf().find(title)) next.before = now->at;
+    if (const document::edition* now = core_.documents.document_set().find(title))
+      next.before = now->at;
     next.text = json_text(ordered_json{{"dismissals", std::move(all)}});
     const auto written = co_await core_.documents.write(by, title, std::move(next));
     if (written) co_return result<>{};

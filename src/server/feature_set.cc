@@ -66,7 +66,7 @@ api::series_parser feature_set::series_parser() {
 }
 
 api::table_parser feature_set::table_parser() {
-  return changes::parse_question;
+  return changes::parse_saved_query;
 }
 
 }  // namespace oklog::node

@@ -31,7 +31,7 @@ bool slice_keeper::applies() const {
 }
 
 void slice_keeper::read_plan() {
-  const document::edition* const now = core_.documents.shelf().find(slices_title());
+  const document::edition* const now = core_.documents.document_set().find(slices_title());
   if (plan_ && (now == nullptr || now->text == text_)) return;
   slice_plan plan;
   plan.set(0, core_.settings.st.first_slice_bits);

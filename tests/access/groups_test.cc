@@ -44,8 +44,8 @@ TEST_CASE(
     "K39: an `open` entry in the access file admits a user even if their groups have no "
     "permission") {
   const std::string file = shop_line + "everyone admin * open";
-  CHECK(member_of({"shop"}, scope::read, file)->by == proof_kind::sign_on);
-  CHECK(member_of({"shop"}, scope::admin, file)->by == proof_kind::open_line);
+  CHECK(member_of({"shop"}, scope::read, file)->by == auth_method::sign_on);
+  CHECK(member_of({"shop"}, scope::admin, file)->by == auth_method::open_line);
 }
 
 TEST_CASE(

@@ -18,7 +18,7 @@ bytes32 key(std::uint8_t number) {
   return out;
 }
 
-std::string proved(const proof_keys& keys, std::uint64_t nonce = 7) {
+std::string proved(const request_signing_keys& keys, std::uint64_t nonce = 7) {
   return prove(keys, question, "the body", store, noon, nonce);
 }
 
@@ -26,7 +26,7 @@ std::string proved(const proof_keys& keys, std::uint64_t nonce = 7) {
 
 TEST_CASE(
     "a request signature identifies its sender and is valid only for the request that was signed") {
-  const proof_keys keys({key(1)});
+  const request_signing_keys keys({key(1)});
   const std::string header = proved(keys);
   const auto proof = check_proof(keys, header, question, noon);
   INFO(proof);
@@ -40,13 +40,13 @@ TEST_CASE(
   CHECK_FALSE(check_proof(keys, header, {"GET", question.target, ingester}, noon));
   CHECK_FALSE(check_proof(keys, header, {"POST", "/ingest/next?max=4", ingester}, noon));
   CHECK_FALSE(check_proof(keys, header, {"POST", question.target, store}, noon));
-  CHECK_FALSE(check_proof(proof_keys({key(2)}), header, question, noon));
-  CHECK_FALSE(check_proof(proof_keys(), header, question, noon));
+  CHECK_FALSE(check_proof(request_signing_keys({key(2)}), header, question, noon));
+  CHECK_FALSE(check_proof(request_signing_keys(), header, question, noon));
 }
 
 TEST_CASE(
     "a request signature does not reveal the key, and changing any character invalidates it") {
-  const proof_keys keys({key(0x41)});
+  const request_signing_keys keys({key(0x41)});
   const std::string header = proved(keys);
   CHECK(header.find("AAAA") == header.npos);
   CHECK(header.find("4141") == header.npos);
@@ -62,7 +62,7 @@ TEST_CASE(
 }
 
 TEST_CASE("a request signature tolerates five minutes of clock skew, but not eleven minutes") {
-  const proof_keys keys({key(1)});
+  const request_signing_keys keys({key(1)});
   const std::string header = proved(keys);
   for (const auto apart : {-5min, 0min, 5min})
     CHECK(check_proof(keys, header, question, noon + apart));
@@ -79,8 +79,9 @@ TEST_CASE("the keys that nodes sign requests with can be rotated without any req
   const bytes32 new_key = key(2);
   // A rotation adds the new key last, moves it to the front, and then removes the old key. Nodes at
   // adjacent steps must accept each other's signatures.
-  const std::vector<proof_keys> steps{proof_keys({old_key}), proof_keys({old_key, new_key}),
-                                      proof_keys({new_key, old_key}), proof_keys({new_key})};
+  const std::vector<request_signing_keys> steps{
+      request_signing_keys({old_key}), request_signing_keys({old_key, new_key}),
+      request_signing_keys({new_key, old_key}), request_signing_keys({new_key})};
   for (std::size_t i = 0; i + 1 < steps.size(); ++i) {
     CHECK(check_proof(steps[i], proved(steps[i + 1]), question, noon));
     CHECK(check_proof(steps[i + 1], proved(steps[i]), question, noon));
@@ -89,8 +90,8 @@ TEST_CASE("the keys that nodes sign requests with can be rotated without any req
 }
 
 TEST_CASE("a request signature cannot be replayed while it is still valid") {
-  const proof_keys keys({key(1)});
-  proof_memory taken;
+  const request_signing_keys keys({key(1)});
+  replay_cache taken;
   const auto first = check_proof(keys, proved(keys, 1), question, noon);
   const auto second = check_proof(keys, proved(keys, 2), question, noon);
   CHECK(taken.take(*first, noon));
@@ -106,14 +107,14 @@ TEST_CASE("a request signature cannot be replayed while it is still valid") {
 }
 
 TEST_CASE("a node keeps a limited number of request signatures for detecting replays") {
-  proof_memory taken;
+  replay_cache taken;
   proof p;
-  for (std::size_t i = 0; i <= proof_memory::proofs_max; ++i) {
+  for (std::size_t i = 0; i <= replay_cache::proofs_max; ++i) {
     p.at = noon + std::chrono::milliseconds(i);
     p.nonce = i;
     REQUIRE(taken.take(p, noon));
   }
-  CHECK(taken.size() <= proof_memory::proofs_max);
+  CHECK(taken.size() <= replay_cache::proofs_max);
   CHECK_FALSE(taken.take(p, noon));
 }
 

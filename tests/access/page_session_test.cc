@@ -49,7 +49,7 @@ TEST_CASE("a web UI session gives its user read-only access on every node") {
   REQUIRE(std::holds_alternative<principal_ptr>(who));
   const principal& reader = *std::get<principal_ptr>(who);
   CHECK(reader.name == "ana.b@example.com");
-  CHECK(reader.by == proof_kind::page);
+  CHECK(reader.by == auth_method::page);
   CHECK(reader.may(scope::read));
   CHECK_FALSE(reader.may(scope::write));
   CHECK_FALSE(reader.may(scope::admin));

@@ -71,7 +71,7 @@ TEST_CASE("the access file determines each client's permissions") {
   const auto grafana = guest_of(r, {token(1), "", "", scope::read});
   REQUIRE(grafana);
   CHECK(grafana->name == "grafana");
-  CHECK(grafana->by == proof_kind::token);
+  CHECK(grafana->by == auth_method::token);
   CHECK(grafana->topics == topic_limit({"db", "web"}));
   CHECK(grafana->may(scope::read));
   CHECK_FALSE(grafana->may(scope::write));
@@ -121,7 +121,7 @@ TEST_CASE("an `open` entry in the access file admits clients that have no creden
   const rules r = parsed("grafana read web " + token_hash(token(1)) + "\n" +
                          "old write legacy from:10.0.0.0/8\n" + "everyone admin * open\n");
   CHECK(r.has_open_line());
-  CHECK(guest_of(r, {})->by == proof_kind::open_line);
+  CHECK(guest_of(r, {})->by == auth_method::open_line);
   CHECK(name_of(r, {token(2)}) == "everyone");
   CHECK(name_of(r, {token(1), "", "", scope::read}) == "grafana");
   // The open line grants the permissions that a client's own line does not.
@@ -171,7 +171,7 @@ TEST_CASE(
 
 TEST_CASE("a client can authenticate with the name in its certificate") {
   const rules r = parsed("agents write * cert:Agents.example.com\n");
-  CHECK(guest_of(r, {"", "", "agents.Example.com"})->by == proof_kind::certificate);
+  CHECK(guest_of(r, {"", "", "agents.Example.com"})->by == auth_method::certificate);
   CHECK(refused(r, {"", "", "agents.example.org"}) == rules::denial::no_proof);
 }
 

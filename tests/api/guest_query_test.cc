@@ -75,7 +75,7 @@ TEST_CASE("guest query: only admins can read the audit topic", "[api]") {
   access::principal admin = somebody(access::role::admin, all);
   // Without an access file, every client is an admin. The other nodes in the cluster may already
   // have an access file.
-  for (const auto by : {access::proof_kind::none, access::proof_kind::token}) {
+  for (const auto by : {access::auth_method::none, access::auth_method::token}) {
     admin.by = by;
     CHECK(limited(admin, {"oklog-audit"}).wants_topic(audit_topic));
     CHECK_FALSE(limited(admin, {}).wants_topic(audit_topic));  // It must be named explicitly.

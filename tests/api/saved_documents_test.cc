@@ -52,7 +52,7 @@ struct one_saved {
     return both;
   }
 
-  document::shelf all;
+  document::document_set all;
   document::title of{"search", "x"};
   std::uint64_t writes = 0;
 };
@@ -71,7 +71,9 @@ std::string with_parameter(const std::string& name, const std::string& value) {
 
 TEST_CASE("saved: a saved search is rejected if it is invalid or too large") {
   const auto search = [](const std::string& t) { return refusal_in(check_saved("search", t)); };
-  const auto board = [](const std::string& t) { return refusal_in(check_saved("board", t)); };
+  const auto dashboard_document = [](const std::string& t) {
+    return refusal_in(check_saved("board", t));
+  };
   std::string longest;
   for (int i = 0; i < 200; ++i) longest += "错";
   CHECK(search(search_text("?q=a+b%20c", longest)).empty());
@@ -84,13 +86,13 @@ TEST_CASE("saved: a saved search is rejected if it is invalid or too large") {
     CHECK(search(search_text(wrong)).starts_with("query: "));
   }
   CHECK(search(board_text({})) == "unknown member \"panels\"");
-  CHECK(board(board_text(std::vector<std::string>(24, "?q="))).empty());
-  CHECK(board(board_text(std::vector<std::string>(25, "?q="))) == "too_many_panels");
-  CHECK(board(board_text({"?q=", "x"})).starts_with("panel 2: query: "));
-  CHECK(board(R"({"title":"x"})") == "panels: expected a list");
-  CHECK(board(R"({"title":"x","panels":[1]})") == "panel 1: expected an object");
-  CHECK(
-      board(R"({"title":"x","panels":[{"kind":"pie","query":"?"}]})").starts_with("panel 1: kind"));
+  CHECK(dashboard_document(board_text(std::vector<std::string>(24, "?q="))).empty());
+  CHECK(dashboard_document(board_text(std::vector<std::string>(25, "?q="))) == "too_many_panels");
+  CHECK(dashboard_document(board_text({"?q=", "x"})).starts_with("panel 2: query: "));
+  CHECK(dashboard_document(R"({"title":"x"})") == "panels: expected a list");
+  CHECK(dashboard_document(R"({"title":"x","panels":[1]})") == "panel 1: expected an object");
+  CHECK(dashboard_document(R"({"title":"x","panels":[{"kind":"pie","query":"?"}]})")
+            .starts_with("panel 1: kind"));
 }
 
 TEST_CASE("saved: access to a saved search depends on the topics that it queries") {

@@ -252,11 +252,11 @@ TEST_CASE("agents: the command reports inputs that no agent would run after a ch
                            input("shared", R"({"path":"/a","tags":["web","db"]})"),
                            input("unused", R"({"path":"/a","tags":["mail"]})"),
                            input("everywhere", R"({"path":"/a"})")};
-  const fleet::fleet_reach before{{"nginx", {"web1", "web2"}, {}, {}},
-                                  {"shared", {"web1", "web2", "db1"}, {}, {}},
-                                  {"unused", {}, {}, {}},
-                                  {"everywhere", {"web1", "web2", "db1"}, {}, {}}};
-  fleet::fleet_reach after = before;
+  const fleet::fleet_preview before{{"nginx", {"web1", "web2"}, {}, {}},
+                                    {"shared", {"web1", "web2", "db1"}, {}, {}},
+                                    {"unused", {}, {}, {}},
+                                    {"everywhere", {"web1", "web2", "db1"}, {}, {}}};
+  fleet::fleet_preview after = before;
   after[0].reached = {"web2"};
   CHECK(orphaned_inputs(inputs, before, after).empty());
   after[0] = {"nginx", {}, {{"web2", 79}}, {}};

@@ -23,7 +23,7 @@ inline result<std::vector<std::optional<std::string>>> items_of(column_field& fi
                                                                 const field_part& part) {
   std::vector<std::optional<std::string>> items;
   items.reserve(part.size);
-  if (part.shape == field_shape::coded) {
+  if (part.shape == field_layout::coded) {
     TRY_LET(const auto entries, field.entries(part));
     TRY_LET(const auto codes, field.codes(part));
     std::vector<std::uint32_t> counts(entries.size());
@@ -35,11 +35,11 @@ inline result<std::vector<std::optional<std::string>>> items_of(column_field& fi
     if (!std::ranges::equal(counts, entries, {}, {}, &field_entry::count)) {
       return fail(errc::corruption, "the counts differ from the codes");
     }
-  } else if (part.shape == field_shape::integers) {
+  } else if (part.shape == field_layout::integers) {
     TRY_LET(const auto integers, field.integers(part));
     columns::integer_formatter formatter(*part.form);
     for (const std::int64_t value : integers) items.emplace_back(formatter.format(value));
-  } else if (part.shape == field_shape::texts) {
+  } else if (part.shape == field_layout::texts) {
     for (const std::string_view text : field.texts(part)) items.emplace_back(text);
   } else {
     items.resize(part.size);
@@ -58,7 +58,7 @@ inline result<std::vector<line_field>> field_by_line(columns::reader& block, col
       return fail(errc::corruption, "a part has not its size");
     }
     for (std::size_t i = 0; i < items.size(); ++i) {
-      if (!items[i] && part.shape != field_shape::no_value) continue;
+      if (!items[i] && part.shape != field_layout::no_value) continue;
       if (!part.repeats || i == 0 || lines[i] != lines[i - 1]) ++out[lines[i]].parts;
       if (items[i]) out[lines[i]].values.push_back(*items[i]);
     }

@@ -26,17 +26,17 @@ edition deletion(const version& before) {
 ulid id(std::uint64_t n) {
   return ulid::make(n, 1, 1);
 }
-version write(shelf& to, const title& of, edition e, std::uint64_t n) {
+version write(document_set& to, const title& of, edition e, std::uint64_t n) {
   const auto done = to.write(of, std::move(e), id(n));
   REQUIRE(done);
   return done->at;
 }
-errc refused(shelf& by, edition e, const title& of = errors) {
+errc refused(document_set& by, edition e, const title& of = errors) {
   const auto done = by.write(of, std::move(e), id(99));
   REQUIRE_FALSE(done);
   return done.error().code;
 }
-version in_force(const shelf& s, const title& of) {
+version in_force(const document_set& s, const title& of) {
   const edition* const e = s.find(of);
   return e == nullptr ? version{} : e->at;
 }
@@ -45,7 +45,7 @@ version in_force(const shelf& s, const title& of) {
 
 TEST_CASE(
     "the limits on saved searches and dashboards are separate from those on other documents") {
-  shelf s;
+  document_set s;
   for (std::uint64_t n = 1; n <= saved_documents_max; ++n) {
     write(s, {n % 2 == 0 ? "search" : "board", std::to_string(n)}, text("{}"), n);
   }
@@ -54,7 +54,7 @@ TEST_CASE(
   write(s, {"search", "2"}, deletion(in_force(s, {"search", "2"})), 2001);
   write(s, {"search", "more"}, text("{}"), 2002);
 
-  shelf large;
+  document_set large;
   const std::string body(text_bytes_max, 'x');
   for (std::uint64_t n = 1; n <= 63; ++n) write(large, {"board", std::to_string(n)}, text(body), n);
   CHECK(refused(large, text(body), {"search", "more"}) == errc::no_space);
@@ -64,13 +64,13 @@ TEST_CASE(
 }
 
 TEST_CASE("editing dashboards never removes old versions of other kinds of documents") {
-  shelf s;
+  document_set s;
   write(s, errors, text("{}", write(s, errors, text("{}"), 1)), 2);
   const std::string body(text_bytes_max, 'x');
   for (std::uint64_t n = 0; n < 200; ++n) {
     if (n == 30) CHECK_FALSE(s.past_is_full());
-    const title board{"board", std::to_string(n % 10)};
-    write(s, board, text(body, in_force(s, board)), 10 + n);
+    const title dashboard_document{"board", std::to_string(n % 10)};
+    write(s, dashboard_document, text(body, in_force(s, dashboard_document)), 10 + n);
   }
   CHECK(s.history(errors).size() == 2);
   CHECK(s.history({"board", "0"}).size() == 4);
@@ -78,7 +78,7 @@ TEST_CASE("editing dashboards never removes old versions of other kinds of docum
 }
 
 TEST_CASE("a document can be created, changed, deleted and created again") {
-  shelf s;
+  document_set s;
   const version first = write(s, errors, text("{}"), 1);
   CHECK(first.number == 1);
   CHECK(refused(s, text("{}")) == errc::conflict);
@@ -105,7 +105,7 @@ TEST_CASE("a document can be created, changed, deleted and created again") {
 }
 
 TEST_CASE("document names and sizes are limited") {
-  shelf s;
+  document_set s;
   CHECK(refused(s, text("{}"), {"transfer", ""}) == errc::invalid);
   CHECK(refused(s, text("{}"), {"transfer", "../x"}) == errc::invalid);
   CHECK(refused(s, text("{}"), {"transfer", std::string(65, 'x')}) == errc::invalid);
@@ -126,9 +126,9 @@ TEST_CASE("document names and sizes are limited") {
 TEST_CASE(
     "after a network partition, all nodes keep both conflicting edits and agree on the current "
     "version") {
-  shelf a;
+  document_set a;
   const version old = write(a, errors, text("{}"), 1);
-  shelf b = a;
+  document_set b = a;
   const version lower = write(a, errors, text("{\"a\":1}", old), 5);
   const version higher = write(b, errors, text("{\"b\":1}", old), 6);
   CHECK(a.digest() != b.digest());
@@ -145,16 +145,16 @@ TEST_CASE(
 }
 
 TEST_CASE("a deleted document is not restored by merging with an outdated replica") {
-  shelf a;
+  document_set a;
   const version old = write(a, errors, text("{}"), 1);
-  const shelf asleep = a;
+  const document_set asleep = a;
   write(a, errors, deletion(old), 2);
   CHECK_FALSE(a.merge(asleep));
   CHECK(a.find(errors) == nullptr);
 }
 
 TEST_CASE("the last twenty versions of a document are kept, newest first") {
-  shelf s;
+  document_set s;
   version last;
   for (std::uint64_t n = 1; n <= 50; ++n) last = write(s, errors, text("{}", last), n);
   const auto all = s.history(errors);
@@ -166,7 +166,7 @@ TEST_CASE("the last twenty versions of a document are kept, newest first") {
 TEST_CASE(
     "old document versions are removed to stay within a size limit, but current versions are "
     "kept") {
-  shelf s;
+  document_set s;
   const version old = write(s, {"alert", "old"}, text("{}"), 1);
   write(s, {"alert", "old"}, text("{\"a\":1}", old), 2);
   const std::string large(text_bytes_max, ' ');
@@ -184,11 +184,11 @@ TEST_CASE(
 TEST_CASE("document replicas converge regardless of how often and in what order they are merged") {
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     prng random(seed);
-    std::vector<shelf> nodes(2 + random.below(4));
+    std::vector<document_set> nodes(2 + random.below(4));
     const std::string large(random.chance(1, 20) ? text_bytes_max : 2, ' ');
     std::uint64_t clock = 1;
     for (int step = 0; step < 300; ++step) {
-      shelf& one = nodes[random.below(nodes.size())];
+      document_set& one = nodes[random.below(nodes.size())];
       if (random.chance(1, 4)) {
         one.merge(nodes[random.below(nodes.size())]);
         continue;
@@ -204,8 +204,8 @@ TEST_CASE("document replicas converge regardless of how often and in what order 
       REQUIRE(done);
     }
     for (int round = 0; round < 4; ++round) {
-      for (shelf& to : nodes) {
-        for (const shelf& from : nodes) {
+      for (document_set& to : nodes) {
+        for (const document_set& from : nodes) {
           // Some slices arrive late or twice.
           slice_set some;
           for (std::size_t i = 0; i < slices; ++i) some[i] = round > 0 || random.chance(1, 2);
@@ -213,11 +213,11 @@ TEST_CASE("document replicas converge regardless of how often and in what order 
         }
       }
     }
-    for (const shelf& s : nodes) {
+    for (const document_set& s : nodes) {
       INFO("seed " << seed);
       CHECK(s == nodes.front());
       CHECK(s.digest() == nodes.front().digest());
-      const auto read = shelf::parse(s.to_json());
+      const auto read = document_set::parse(s.to_json());
       REQUIRE(read);
       CHECK(*read == s);
     }
@@ -225,9 +225,9 @@ TEST_CASE("document replicas converge regardless of how often and in what order 
 }
 
 TEST_CASE("two replicas can find the documents that differ by comparing hashes") {
-  shelf a;
+  document_set a;
   for (int i = 0; i < 50; ++i) write(a, {"alert", "a" + std::to_string(i)}, text("{}"), 1);
-  shelf b = a;
+  document_set b = a;
   write(b, errors, text("{}"), 1);
   const auto ours = a.digests();
   const auto theirs = b.digests();
@@ -248,10 +248,10 @@ TEST_CASE("two replicas can find the documents that differ by comparing hashes")
 }
 
 TEST_CASE("every field is validated when stored documents are parsed") {
-  shelf s;
+  document_set s;
   write(s, errors, text("{\"a\":\"\\n\"}"), 1);
   const std::string good = s.to_json();
-  REQUIRE(shelf::parse(good));
+  REQUIRE(document_set::parse(good));
   const auto with = [&good](const std::string& what, const std::string& instead) {
     std::string text = good;
     const auto at = text.find(what);
@@ -259,7 +259,7 @@ TEST_CASE("every field is validated when stored documents are parsed") {
     return text.replace(at, what.size(), instead);
   };
   const auto code = [](const std::string& text) {
-    const auto read = shelf::parse(text);
+    const auto read = document_set::parse(text);
     REQUIRE_FALSE(read);
     return read.error().code;
   };
@@ -272,7 +272,7 @@ TEST_CASE("every field is validated when stored documents are parsed") {
   CHECK(code(with("\"text\"", "\"texts\"")) == errc::corruption);
   CHECK(code(with("\"written_ms\":0", "\"written_ms\":\"0\"")) == errc::corruption);
   for (std::size_t i = 0; i < good.size() - 1; ++i) {
-    CHECK_FALSE(shelf::parse(std::string_view(good).substr(0, i)));
+    CHECK_FALSE(document_set::parse(std::string_view(good).substr(0, i)));
   }
 }
 
@@ -300,7 +300,7 @@ TEST_CASE("a document must be one JSON object, and a syntax error reports its po
 }
 
 TEST_CASE("documents are stored in the same format that released versions write") {
-  shelf s;
+  document_set s;
   edition first = text("{\"a\":\"\\n\"}");
   first.written_ms = 7;
   const version one = write(s, errors, first, 1);
@@ -314,6 +314,6 @@ TEST_CASE("documents are stored in the same format that released versions write"
       R"(","deleted":true,"written_ms":0},{"at":")" + format(one) + R"(","author":"ann","born":")" +
       format(id(1)) + R"(","text":"{\"a\":\"\\n\"}","written_ms":7}]}],"format":1})" + "\n";
   CHECK(s.to_json() == stored);
-  CHECK(shelf::parse(stored).value() == s);
-  CHECK(shelf().to_json() == "{\"documents\":[],\"format\":1}\n");
+  CHECK(document_set::parse(stored).value() == s);
+  CHECK(document_set().to_json() == "{\"documents\":[],\"format\":1}\n");
 }

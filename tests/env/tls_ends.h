@@ -24,7 +24,7 @@ tls_keys_ptr server_keys();
 // Returns the keys of a client that trusts the test CA, with a certificate for `name` if given.
 tls_keys_ptr client_keys(const std::string& name = "");
 
-tls_terms terms_with(tls_keys_ptr keys, bool plain_too = true);
+tls_policy terms_with(tls_keys_ptr keys, bool plain_too = true);
 
 struct tls_ends {
   std::unique_ptr<listener> at;
@@ -36,7 +36,7 @@ struct tls_ends {
 // Listens on `server`, connects from `client`, and performs the handshake. The server drives its
 // side of the handshake by reading.
 awaitable<void> connect_tls_ends(environment server, environment client, std::string ip,
-                                 tls_terms terms, tls_keys_ptr keys, std::string host,
+                                 tls_policy terms, tls_keys_ptr keys, std::string host,
                                  tls_ends* out);
 
 // Reads until the end of the stream. If a read fails, appends "!" and the name of the error.

@@ -80,15 +80,15 @@ tls_keys_ptr client_keys(const std::string& name) {
   return read_tls_keys(pem).value();
 }
 
-tls_terms terms_with(tls_keys_ptr keys, bool plain_too) {
-  tls_terms terms;
+tls_policy terms_with(tls_keys_ptr keys, bool plain_too) {
+  tls_policy terms;
   terms.keys = [kept = std::move(keys)] { return kept; };
   terms.plain_too = plain_too;
   return terms;
 }
 
 awaitable<void> connect_tls_ends(environment server, environment client, std::string ip,
-                                 tls_terms terms, tls_keys_ptr keys, std::string host,
+                                 tls_policy terms, tls_keys_ptr keys, std::string host,
                                  tls_ends* out) {
   endpoint any;
   any.ip = ip;

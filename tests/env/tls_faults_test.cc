@@ -1,8 +1,8 @@
 // Tests failures of TLS connections on a simulated network.
 #include <catch2/catch.hpp>
 
+#include "env/handshake_limiter.h"
 #include "env/tls_ends.h"
-#include "env/tls_turns.h"
 #include "oklog/env/task_group.h"
 #include "testing/sim/world.h"
 
@@ -17,7 +17,7 @@ struct tls_hosts {
       : world(seed), a(world.add_host("a")), b(world.add_host("b")) {}
 
   // Returns false if the client was rejected or the connection was lost.
-  bool connect(tls_terms terms, tls_keys_ptr keys, std::string host) {
+  bool connect(tls_policy terms, tls_keys_ptr keys, std::string host) {
     ends = {};
     auto connecting = connect_tls_ends(a.env(), b.env(), a.ip(), std::move(terms), std::move(keys),
                                        std::move(host), &ends);
@@ -96,7 +96,8 @@ awaitable<std::string> say_plain(tls_hosts& h, std::string words) {
   co_return answer + (more ? " in order" : " reset");
 }
 
-awaitable<void> take_turn(tls_turns& turns, scheduler& loop, int me, std::vector<int>* order) {
+awaitable<void> take_turn(handshake_limiter& turns, scheduler& loop, int me,
+                          std::vector<int>* order) {
   const bool mine = co_await turns.take(loop);
   if (!mine) co_return;
   order->push_back(me);
@@ -173,7 +174,7 @@ TEST_CASE("tls: a node that has no certificate rejects TLS handshakes", "[env]")
 TEST_CASE("tls: a new certificate applies to new connections", "[env]") {
   tls_hosts h;
   auto keys = std::make_shared<tls_keys_ptr>(server_keys());
-  tls_terms terms;
+  tls_policy terms;
   terms.keys = [keys] { return *keys; };
   REQUIRE(h.connect(terms, client_keys(), h.a.ip()));
   tls_ends old = std::move(h.ends);
@@ -190,7 +191,7 @@ TEST_CASE("tls: a new certificate applies to new connections", "[env]") {
 
 TEST_CASE("tls: handshakes are processed in order of arrival", "[env]") {
   sim::world world(1);
-  tls_turns turns(2);
+  handshake_limiter turns(2);
   std::vector<int> order;
   task_group all(world.loop());
   task_group one(world.loop());

@@ -29,7 +29,7 @@ bool repeats_a_secret(std::string_view sentence) {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace oklog;
-  using access::proof_kind;
+  using access::auth_method;
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   const wall_time now = from_unix_ms(1'800'000'000'000);
   const auto rules = access::rules::parse(text);
@@ -43,10 +43,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const access::attempt& comer : comers) {
     const auto who = rules->who(comer, now);
     if (!std::holds_alternative<access::principal_ptr>(who)) continue;
-    const access::principal& guest = *std::get<access::principal_ptr>(who);
-    must(!guest.name.empty() && guest.line != 0 && rules->still(guest, now));
-    must(guest.by != proof_kind::token && guest.by != proof_kind::none);
-    must(guest.by == proof_kind::open_line || !comer.ip.empty());
+    const access::principal& client_principal = *std::get<access::principal_ptr>(who);
+    must(!client_principal.name.empty() && client_principal.line != 0 &&
+         rules->still(client_principal, now));
+    must(client_principal.by != auth_method::token && client_principal.by != auth_method::none);
+    must(client_principal.by == auth_method::open_line || !comer.ip.empty());
   }
   return 0;
 }

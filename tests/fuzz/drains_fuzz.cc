@@ -21,8 +21,8 @@ void check_error(const error& why) {
   ASSERT(!why.what.empty() && printable(why.what) == why.what, "the error is printable");
 }
 
-std::vector<std::string> records_of(std::string_view body, const posted_terms& terms) {
-  delivery_terms t;
+std::vector<std::string> records_of(std::string_view body, const post_options& terms) {
+  delivery_options t;
   t.topic = "web";
   t.now_ms = now_ms;
   t.since_ms = since_ms;
@@ -74,7 +74,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view bytes(reinterpret_cast<const char*>(data) + 1, size - 1);
   constexpr std::array types{"application/json", "application/logplex-1", "application/msgpack",
                              "multipart/form-data"};
-  posted_terms terms;
+  post_options terms;
   terms.content_type = types[data[0] % types.size()];
   terms.dates = line_dates{static_cast<std::uint8_t>(data[0] / 4 % 3)};
   if (data[0] % 16 >= 8) terms.labels.push_back({"app", "shop"});

@@ -13,7 +13,7 @@ using namespace oklog::intake;
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   std::string_view rest(reinterpret_cast<const char*>(data), size);
-  delivery_terms terms;
+  delivery_options terms;
   terms.topic = "web";
   terms.now_ms = 1'800'000'000'000;
   terms.latest_ms = terms.now_ms;

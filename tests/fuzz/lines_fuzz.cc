@@ -23,7 +23,7 @@ void check(bool good) {
 }
 
 std::vector<std::string> read(std::string_view body, line_dates dates) {
-  delivery_terms t;
+  delivery_options t;
   t.topic = "web";
   t.now_ms = now;
   t.since_ms = now - 1'000'000;

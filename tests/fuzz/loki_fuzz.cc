@@ -25,7 +25,7 @@ void check(bool good) {
 }
 
 void try_push(intake::loki_format format, std::string_view body) {
-  intake::delivery_terms terms = intake::test_terms();
+  intake::delivery_options terms = intake::test_terms();
   terms.exact = true;
   intake::delivery to(terms, body);
   const bool read = intake::decode_loki(format, "team", body, to).has_value();

@@ -21,7 +21,7 @@ using namespace oklog::logql;
 // Adds line n to table n modulo `nodes`, and serializes each table before merging it.
 series_table sampled(const sampler& s, std::string_view lines, std::size_t nodes) {
   const labels_ptr labels = std::make_shared<const label_set>(std::vector<label>{{"app", "a"}});
-  const sample_question& q = s.question();
+  const sample_request& q = s.question();
   std::vector<series_table> parts(nodes, series_table(q.needs));
   sampler_run run(s);
   for (std::uint64_t n = 0; !lines.empty(); ++n) {
@@ -64,8 +64,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   std::vector<series_table> whole;
   std::vector<series_table> divided;
   std::vector<series_table> foreign;
-  for (const sample_question& q : plan->questions()) {
-    const result<sample_question> received = parse_question(to_text(q));
+  for (const sample_request& q : plan->questions()) {
+    const result<sample_request> received = parse_saved_query(to_text(q));
     if (!received || received->axis != q.axis || received->needs != q.needs) std::abort();
     const result<sampler> s = sampler::make(q, {}, 0);
     if (!s) return 0;

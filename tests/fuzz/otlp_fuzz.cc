@@ -22,7 +22,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (size == 0) return 0;
   const auto format = data[0] % 2 == 0 ? intake::otlp_format::protobuf : intake::otlp_format::json;
   const std::string_view body(reinterpret_cast<const char*>(data) + 1, size - 1);
-  intake::delivery_terms terms = intake::test_terms();
+  intake::delivery_options terms = intake::test_terms();
   terms.exact = (data[0] & 2) == 0;
   intake::delivery to(terms, body);
   const auto read = intake::decode_otlp(format, body, to);

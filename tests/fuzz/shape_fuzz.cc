@@ -11,7 +11,7 @@
 #include "oklog/query/shape_table.h"
 #include "oklog/query/sought_shapes.h"
 #include "oklog/query/where.h"
-#include "query/shapes/shape_words.h"
+#include "query/patterns/pattern_tokens.h"
 
 namespace {
 
@@ -28,10 +28,10 @@ void check_line(std::string_view line) {
   // Skip lines with escapes or JSON, because an escape can encode any byte and the JSON reader
   // drops the byte after a truncated colour sequence.
   if (valid_utf8(line) && line.find_first_of("\\{") == line.npos) check(valid_utf8(shape));
-  std::vector<pattern_id> ids = shape_words(shape).families_of_one_word();
+  std::vector<pattern_id> ids = pattern_tokens(shape).families_of_one_word();
   ids.resize(std::min<std::size_t>(ids.size(), 3));
   ids.push_back(id_of_shape(shape));
-  ids.push_back(shape_words(shape).outline());
+  ids.push_back(pattern_tokens(shape).outline());
   std::vector<std::string> texts{ids_of_old_shape(old_shape_of(line)).back()};
   for (const pattern_id& id : ids) texts.push_back(format(id));
   for (const std::string& id : texts) {
@@ -47,7 +47,7 @@ void check_table(std::string_view bytes) {
   if (!table.unpack(in)) return;
   table.merge_families();
   const sought_shapes sought({"disk <*> is full"}, {});
-  for (const shape_row& row : table.rows()) (void)sought.concerns(row);
+  for (const pattern_count_row& row : table.rows()) (void)sought.concerns(row);
 }
 
 }  // namespace

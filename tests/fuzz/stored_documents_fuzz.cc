@@ -39,8 +39,8 @@ void check_round_trip(std::string_view text, Parse parse, Write write) {
   ASSERT(again && write(*again) == written, "the value round-trips");
 }
 
-document::shelf shelf_with(const document::title& title, std::string_view text) {
-  document::shelf all;
+document::document_set shelf_with(const document::title& title, std::string_view text) {
+  document::document_set all;
   document::edition edition;
   edition.text = text;
   (void)all.write(title, std::move(edition), ulid::lowest(1));
@@ -74,7 +74,7 @@ void check_case_responses(std::string_view text) {
 }
 
 void check_case_document(std::string_view text) {
-  const document::shelf all = shelf_with({node::case_kind, "one"}, text);
+  const document::document_set all = shelf_with({node::case_kind, "one"}, text);
   const node::case_ledger ledger = node::read_case_ledger(all);
   ASSERT(all.empty() || ledger.has_unreadable || !ledger.needed.empty(),
          "a case document always protects files");
@@ -117,11 +117,11 @@ void check_catalogue_bytes(std::string_view bytes) {
 
 // The text is the numbers of a query for `oklog changes` on one line, followed by a packed table.
 void check_changes_table(std::string_view text) {
-  std::string asked = changes::probe_question(1).text();
+  std::string asked = changes::probe_spec(1).text();
   asked.resize(asked.find(',') + 1);  // This keeps the corpus valid when a version number changes.
-  const auto question = changes::parse_question(asked.append(take_until(text, '\n')));
+  const auto question = changes::parse_saved_query(asked.append(take_until(text, '\n')));
   if (!question) return;
-  ASSERT(changes::parse_question(question->text()) != nullptr, "the query can be sent on");
+  ASSERT(changes::parse_saved_query(question->text()) != nullptr, "the query can be sent on");
   const std::unique_ptr<block_table> table = question->make_table();
   bytes_reader in(text);
   if (!table->unpack(in)) return;

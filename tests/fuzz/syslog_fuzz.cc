@@ -25,7 +25,7 @@ void expect(bool holds) {
 }
 
 void read(syslog_reader& reader, std::string_view message) {
-  delivery_terms terms;
+  delivery_options terms;
   terms.topic = "t";
   terms.now_ms = now_ms;
   terms.latest_ms = now_ms + 300'000;

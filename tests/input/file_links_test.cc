@@ -39,7 +39,7 @@ struct machine_folder {
   void link(const std::string& from, const std::string& to) const {
     std::filesystem::create_symlink(path + to, path + from);
   }
-  allowed_places allowed() const { return {path + "/log", path + "/docker/*/*.log"}; }
+  allowed_paths allowed() const { return {path + "/log", path + "/docker/*/*.log"}; }
 
   std::string path;
 };

@@ -102,7 +102,7 @@ class rotation_sample {
     rule_.paths = {pattern_};
     if (option_ == "multiline") rule_.multiline = "auto";
     if (option_ == "rate limit") rule_.bytes_a_second = 50'000;
-    if (option_ == "allowed paths") rule_.within = allowed_places{"/var/log"};
+    if (option_ == "allowed paths") rule_.within = allowed_paths{"/var/log"};
     if (option_ == "line time") rule_.time = line_time::line;
   }
 
@@ -401,7 +401,7 @@ TEST_CASE("rotation: copies that are excluded or outside the allowed paths are n
   CAPTURE(how, renamed);
   file_rule rule{{rotating_log}};
   if (how.starts_with("excluded")) rule.exclude = {"*.log.[0-9]", "old"};
-  if (how.starts_with("outside")) rule.within = allowed_places{"/var/log/shop/*.log"};
+  if (how.starts_with("outside")) rule.within = allowed_paths{"/var/log/shop/*.log"};
   const bool in_folder = how.ends_with("folder");
   const std::string copy = in_folder ? "/var/log/shop/old/app-1.log" : rotating_log + ".1";
   rotation_machine m;

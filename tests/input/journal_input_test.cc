@@ -23,7 +23,7 @@ struct test_journal {
 
 class test_journal_source final : public journal_source {
  public:
-  test_journal_source(env::environment env, const test_journal& of, const journal_places& places)
+  test_journal_source(env::environment env, const test_journal& of, const journal_cursors& places)
       : env_(env) {
     for (const journal_event& n : of.first) waiting_.push_back(n);
     for (std::size_t i = 0; i < of.entries.size(); ++i) {
@@ -91,7 +91,7 @@ TEST_CASE("journal input: each entry is stored exactly once, however often the a
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     sim::world world(seed);
     env::environment env = world.add_host("a").env();
-    const auto start = [env, &journal](const journal_places& places) {
+    const auto start = [env, &journal](const journal_cursors& places) {
       return std::make_unique<test_journal_source>(env, journal, places);
     };
     memory_sink kept;
@@ -121,10 +121,10 @@ TEST_CASE("journal input: entries are read again after the saved position is res
   const test_journal journal = make_journal(9);
   sim::world world(1);
   env::environment env = world.add_host("a").env();
-  std::vector<journal_places> begun;
-  const auto start = [env, &journal, &begun](const journal_places& places) {
+  std::vector<journal_cursors> begun;
+  const auto start = [env, &journal, &begun](const journal_cursors& places) {
     begun.push_back(places);
-    return std::make_unique<test_journal_source>(env, journal, journal_places());
+    return std::make_unique<test_journal_source>(env, journal, journal_cursors());
   };
   memory_sink kept;
   journal_input input(env, "/j", start, {"web"});
@@ -138,7 +138,7 @@ TEST_CASE("journal input: entries are read again after the saved position is res
   }
   CHECK(kept.texts().size() == 18);
   const std::string beginning(journal_beginning);
-  CHECK(begun == std::vector<journal_places>{{}, {{"m1", beginning}, {"m2", beginning}}});
+  CHECK(begun == std::vector<journal_cursors>{{}, {{"m1", beginning}, {"m2", beginning}}});
   const std::vector<source_status> status = input.status();
   REQUIRE(status.size() == 1);
   CHECK(status[0].name == "systemd journal /j (web)");
@@ -158,7 +158,7 @@ TEST_CASE("journal input: the status reports an error until the journal recovers
   };
   say(journal_event::kind::trouble, "no rights");
   say(journal_event::kind::broken, "cannot open");
-  const auto start = [env, &journal](const journal_places& places) {
+  const auto start = [env, &journal](const journal_cursors& places) {
     return std::make_unique<test_journal_source>(env, journal, places);
   };
   const auto error_after = [&] {

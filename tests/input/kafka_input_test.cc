@@ -191,7 +191,7 @@ struct kafka_agent {
               kafka_input::settings how)
       : sink(env, store),
         input(env, std::move(how),
-              [env, &group](const kafka_places&) -> result<std::unique_ptr<kafka_source>> {
+              [env, &group](const kafka_start_offsets&) -> result<std::unique_ptr<kafka_source>> {
                 return std::unique_ptr<kafka_source>(std::make_unique<group_member>(env, group));
               }),
         tasks(env.loop) {
@@ -266,15 +266,16 @@ TEST_CASE(
     "[input]") {
   const kafka_partition pay{"c1", "pay", 2, "g"};
   const std::vector<std::string> topics{"orders", "^pa[xy]"};
-  kafka_places places({{"amqp:x", "1"}, {"kafka:c1/g/pay/2", "17"}, {"kafka:c1/g/pay/3", "x"}});
+  kafka_start_offsets places(
+      {{"amqp:x", "1"}, {"kafka:c1/g/pay/2", "17"}, {"kafka:c1/g/pay/3", "x"}});
   CHECK(places.find(pay) == 17);
   CHECK_FALSE(places.find({"c1", "pay", 3, "g"}));
   CHECK_FALSE(places.find({"c1", "pay", 2, "h"}));
   CHECK(places.is_new(pay, topics));
-  CHECK(places.note(kafka_places::name_of(pay, "orders"), "begun"));
+  CHECK(places.note(kafka_start_offsets::name_of(pay, "orders"), "begun"));
   CHECK(places.is_new(pay, topics));
-  CHECK(places.note(kafka_places::name_of(pay, "^pa[xy]"), "begun"));
-  CHECK_FALSE(places.note(kafka_places::name_of(pay, "^pa[xy]"), "begun"));
+  CHECK(places.note(kafka_start_offsets::name_of(pay, "^pa[xy]"), "begun"));
+  CHECK_FALSE(places.note(kafka_start_offsets::name_of(pay, "^pa[xy]"), "begun"));
   CHECK_FALSE(places.is_new(pay, topics));
   CHECK(places.is_new({"c1", "pay", 2, "h"}, topics));
   CHECK(places.is_new(pay, {"pay"}));

@@ -23,7 +23,7 @@ struct read_back {
 };
 
 read_back send_and_read(std::string_view message, const metadata_list& metadata,
-                        delivery_terms terms = test_terms()) {
+                        delivery_options terms = test_terms()) {
   delivery to(std::move(terms));
   message_text text;
   text.begin(message);
@@ -50,7 +50,7 @@ read_back send_filtered(std::string_view message, const metadata_list& metadata,
                         const text_rules& rules) {
   const auto filter = make_text_filter(rules);
   REQUIRE(filter);
-  delivery_terms terms = test_terms();
+  delivery_options terms = test_terms();
   terms.filter = filter->get();
   return send_and_read(message, metadata, terms);
 }
@@ -80,7 +80,7 @@ TEST_CASE(
       name = "user.n" + std::to_string(random.below(3));
       value = awkward_text(random);
     }
-    delivery_terms terms = test_terms();
+    delivery_options terms = test_terms();
     if (random.chance(1, 3)) terms.line_bytes_max = 1 + random.below(30);
     const read_back got = send_and_read(message, metadata, terms);
     if (message.ends_with('\n')) message.pop_back();

@@ -8,9 +8,9 @@ namespace {
 constexpr std::uint64_t ns = 1'000'000;
 constexpr std::uint64_t now = 1'800'000'000'000;
 
-delivery_terms terms() {
+delivery_options terms() {
   static std::atomic<std::uint64_t> numbered;
-  delivery_terms t;
+  delivery_options t;
   t.topic = "web";
   t.sender = "agents\n10.0.0.1";
   t.labels = {{"host", "10.0.0.1"}};
@@ -70,7 +70,7 @@ TEST_CASE(
 TEST_CASE(
     "delivery: a document whose ID is a ULID gets the same record ID regardless of its sender") {
   const auto from = [](std::string sender, std::string_view id) {
-    delivery_terms t = terms();
+    delivery_options t = terms();
     t.sender = std::move(sender);
     delivery d(std::move(t), "body");
     d.add("a", (now - 1'234) * ns, id);
@@ -98,7 +98,7 @@ TEST_CASE("delivery: out-of-range timestamps are replaced by the current time an
 }
 
 TEST_CASE("delivery: a stream's labels override the defaults, except for the sender label") {
-  delivery_terms t = terms();
+  delivery_options t = terms();
   t.signature = "agents";
   delivery d(std::move(t));
   d.add("a");
@@ -129,7 +129,7 @@ TEST_CASE("delivery: equal label sets share a stream, regardless of the order of
 }
 
 TEST_CASE("delivery: a long line is split into continuation records") {
-  delivery_terms t = terms();
+  delivery_options t = terms();
   t.line_bytes_max = 4;
   delivery d(std::move(t));
   d.add("0123456789\n");

@@ -37,13 +37,13 @@ drained drain_with(const decoder& decode, const std::string& body) {
   return out;
 }
 
-drained drain(const std::string& body, const posted_terms& terms = {}) {
+drained drain(const std::string& body, const post_options& terms = {}) {
   return drain_with([&](std::string_view b, delivery& to) { return decode_posted(b, terms, to); },
                     body);
 }
 
-posted_terms of_type(const std::string& content_type) {
-  posted_terms terms;
+post_options of_type(const std::string& content_type) {
+  post_options terms;
   terms.content_type = content_type;
   return terms;
 }
@@ -64,7 +64,7 @@ std::string data_member(const std::string& bytes) {
 TEST_CASE("drains: each Heroku frame becomes one line with its whole text") {
   const std::string body = logplex_frame("paid") + logplex_frame("[7f3a] Started GET\n") +
                            logplex_frame("- one\n  two\n");
-  posted_terms terms = of_type("application/logplex-1");
+  post_options terms = of_type("application/logplex-1");
   terms.labels = {{"host", "shop"}};
   const drained d = drain(body, terms);
   REQUIRE(d.lines == drained_lines{"paid pid=web.1 level=info",

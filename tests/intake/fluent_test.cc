@@ -30,7 +30,7 @@ struct fluent_outcome {
 };
 
 delivery new_delivery() {
-  delivery_terms t;
+  delivery_options t;
   t.topic = "web";
   t.sender = "\n10.0.0.1";
   t.now_ms = fluent_now * 1000;

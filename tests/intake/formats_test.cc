@@ -176,9 +176,9 @@ TEST_CASE("unpack: decompression respects both the size limit and the shared mem
   CHECK(unpack("gzip", gzipped, 10).error().code == errc::no_space);
   std::atomic<std::uint64_t> all = 0;
   {
-    room_share one(all, 100'000);
+    memory_reservation one(all, 100'000);
     CHECK(unpack("gzip", gzipped, 1'000'000, &one));
-    room_share other(all, 100'000);
+    memory_reservation other(all, 100'000);
     CHECK(unpack("gzip", gzipped, 1'000'000, &other).error().code == errc::busy);
   }
   CHECK(all == 0);
@@ -191,7 +191,7 @@ TEST_CASE("unpack: a body of the maximum size is accepted, however well it is co
   for (std::size_t i = 0; i < blocks; ++i) frame.append("\x02\x00\x10x", 4);
   frame.append("\x01\x00\x00", 3);
   std::atomic<std::uint64_t> all = 0;
-  room_share smallest_budget(all, size);
+  memory_reservation smallest_budget(all, size);
   const auto text = unpack("zstd", frame, size, &smallest_budget);
   REQUIRE(text);
   CHECK(text->size() == size);

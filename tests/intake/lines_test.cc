@@ -15,7 +15,7 @@ struct read_lines {
 };
 
 read_lines read(std::string_view body, line_dates dates = line_dates::json) {
-  delivery_terms t;
+  delivery_options t;
   t.topic = "web";
   t.now_ms = noon;
   t.since_ms = noon - 3'600'000;

@@ -20,7 +20,7 @@ struct equal_lines {
   std::string entry_id = {};
 
   delivery decode(std::uint64_t later_ms) const {
-    delivery_terms t = test_terms();
+    delivery_options t = test_terms();
     t.now_ms += later_ms;
     t.salt += later_ms;  // The request may reach another process.
     delivery d(std::move(t), "body");
@@ -134,7 +134,7 @@ TEST_CASE("lines: a retry gets the same IDs however far its timestamps are in th
   };
   const std::string body = line(1) + line(2);
   const auto sent = [&](std::uint64_t later_ms) {
-    delivery_terms t = test_terms();
+    delivery_options t = test_terms();
     t.now_ms += later_ms;
     delivery d(std::move(t), body);
     REQUIRE(decode_lines(body, line_dates::json, d));

@@ -11,7 +11,7 @@ constexpr std::int64_t syslog_now_ms = 1'797'822'400'000;  // 2026-12-21T03:06:4
 
 taken_record read_one(syslog_reader& reader, const std::string& message,
                       std::int64_t now_ms = syslog_now_ms) {
-  delivery_terms terms = test_terms();
+  delivery_options terms = test_terms();
   terms.now_ms = static_cast<std::uint64_t>(now_ms);
   terms.since_ms = 1;  // Accept timestamps of any age.
   terms.latest_ms = terms.now_ms + 300'000;

@@ -10,8 +10,8 @@ namespace oklog::intake {
 
 inline constexpr std::uint64_t test_now_ms = 1'797'835'600'000;  // 2026-12-21T06:46:40Z
 
-inline delivery_terms test_terms() {
-  delivery_terms t;
+inline delivery_options test_terms() {
+  delivery_options t;
   t.topic = "web";
   t.sender = "agents\n10.0.0.1";
   t.labels = {{"host", "10.0.0.1"}};

@@ -15,7 +15,7 @@ constexpr std::uint64_t burst_ns = (test_now_ms - 1000) * ns_per_ms;
 std::vector<ulid> ids_in_batches(const std::vector<std::uint64_t>& times, std::size_t batch_size,
                                  std::string_view text = "x") {
   std::atomic<std::uint64_t> numbered;
-  delivery_terms exact = test_terms();
+  delivery_options exact = test_terms();
   exact.exact = true;
   exact.numbered = &numbered;
   exact.line_bytes_max = 4;

@@ -405,9 +405,12 @@ TEST_CASE(
   REQUIRE(written.status == 200);
   CHECK(nlohmann::json::parse(written.body)["author"] == "ops");
   CHECK(n.save("/documents/search/a", {cookie, own}, "", written.header("ETag")).status == 200);
-  const std::string board = R"({"title":"Wall","panels":[{"kind":"list","query":"?q="}]})";
-  CHECK(n.save("/documents/board/a", {n.cookie_of(saving_node::reader), own}, board).status == 200);
-  CHECK(n.save("/documents/board/b", bearer(saving_node::reader), board).status == 200);
+  const std::string dashboard_document =
+      R"({"title":"Wall","panels":[{"kind":"list","query":"?q="}]})";
+  CHECK(n.save("/documents/board/a", {n.cookie_of(saving_node::reader), own}, dashboard_document)
+            .status == 200);
+  CHECK(n.save("/documents/board/b", bearer(saving_node::reader), dashboard_document).status ==
+        200);
 }
 
 TEST_CASE("documents: without a token, a browser can save only through a known host name") {
@@ -471,13 +474,13 @@ TEST_CASE(
   CHECK(write({"alert", "odd"}, rule, {}).error().what.find("older version") != std::string::npos);
 
   const nlohmann::json panel{{"kind", "bars"}, {"query", "?" + std::string(8000, 'x')}};
-  const std::string board =
+  const std::string dashboard_document =
       nlohmann::json{{"title", "x"}, {"panels", std::vector<nlohmann::json>(8, panel)}}.dump();
   std::map<std::string, document::version> versions;
   std::string name;
   for (int n = 0; n < 40; ++n) {
     name = std::to_string(n % 2);
-    const auto done = write({"board", name}, board, versions[name]);
+    const auto done = write({"board", name}, dashboard_document, versions[name]);
     if (!done) {
       CHECK(done.error().what.find("Upgrade all nodes") != std::string::npos);
       break;
@@ -491,5 +494,5 @@ TEST_CASE(
   REQUIRE(c.start(1));
   c.world.run_for(10s);
   CHECK(write({"alert", "odd"}, rule, {}));
-  CHECK(write({"board", name}, board, versions[name]));
+  CHECK(write({"board", name}, dashboard_document, versions[name]));
 }

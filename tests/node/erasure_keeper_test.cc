@@ -41,8 +41,8 @@ class keeper_cluster : public erasure_cluster {
     return e ? std::optional(e->list->size()) : std::nullopt;
   }
   std::string manifest(std::size_t i) { return file(i, config[i].st.log.path + "/oklog.json"); }
-  api::place_receipt place(const ulid& id, const std::string& name, std::size_t i = 0) {
-    for (const api::place_receipt& p : receipt(id, i).nodes) {
+  api::location_receipt place(const ulid& id, const std::string& name, std::size_t i = 0) {
+    for (const api::location_receipt& p : receipt(id, i).nodes) {
       if (p.name == name) return p;
     }
     return {};
@@ -300,7 +300,7 @@ TEST_CASE("E12 history 24: a store that was down for a month does not bring eras
   const ulid id = c.erase_unconfirmed(secret_lines);
   REQUIRE(c.soon([&] { return c.receipt(id).gone_from == 2; }));
   CHECK_FALSE(c.receipt(id).gone);
-  const api::place_receipt away = c.place(id, "n2");
+  const api::location_receipt away = c.place(id, "n2");
   CHECK(away.state == "away");
   CHECK(std::chrono::abs(away.away_since.value() - left) < 2min);
   CHECK_FALSE(c.says(0, "has not finished"));

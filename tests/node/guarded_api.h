@@ -16,10 +16,10 @@ namespace oklog::guard_test {
 
 using namespace node_test;
 
-inline access::proof_keys keys_of(std::uint8_t byte) {
+inline access::request_signing_keys keys_of(std::uint8_t byte) {
   access::bytes32 key{};
   key.fill(byte);
-  return access::proof_keys({key});
+  return access::request_signing_keys({key});
 }
 
 class guarded_api {

@@ -189,7 +189,7 @@ class scripted_queue final : public amqp_source {
 };
 
 void read_journal(agent_machine& m, const journal_event& event) {
-  const auto start = [&m, event](const journal_places&) {
+  const auto start = [&m, event](const journal_cursors&) {
     return std::make_unique<scripted_journal>(m.env, std::vector{event});
   };
   m.start(std::make_unique<journal_input>(m.env, "", start, std::vector<std::string>{""}, ""));
@@ -209,7 +209,7 @@ void read_journal_entry(agent_machine& m, const std::vector<std::string>& fields
 void read_kafka(agent_machine& m, kafka_event::kind what, std::uint64_t count, const char* text) {
   const auto partition = std::make_shared<const kafka_partition>(kafka_partition{"c", "orders", 3});
   const kafka_event note{what, partition, count, 0, text};
-  const auto start = [&m, note](const kafka_places&) {
+  const auto start = [&m, note](const kafka_start_offsets&) {
     return std::make_unique<scripted_kafka>(m.env, note);
   };
   const kafka_input::settings how{"k1:9092", {"orders"}, "shop", {}};

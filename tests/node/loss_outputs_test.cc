@@ -307,7 +307,7 @@ const loss_scenario bucket_lost_scenario("bucket_lines_lost", [] {
 const loss_scenario restored_gaps_scenario("restored_with_gaps", [] {
   output_cluster c;
   c.stop(0);
-  document::shelf documents;
+  document::document_set documents;
   const backup::gap gap{c.hours_ago(5), c.hours_ago(4), "restored"};
   REQUIRE(backup::record_restored_gaps(documents, {gap}, ulid::make(c.hour() * window_ms, 1, 1)));
   REQUIRE(env::write_file(c.host(0).stored(), c.config[0].st.log.path, "documents.json",

@@ -72,9 +72,9 @@ std::size_t saved_dismissals(whole_nodes& c) {
   const std::string path = c.config[0].st.log.path + "/documents.json";
   const auto text = env::read_file(c.host(0).env().fs, path, 1U << 20U);
   REQUIRE(text);
-  const auto shelf = document::shelf::parse(*text);
-  REQUIRE(shelf);
-  const document::edition* const saved = shelf->find({"dismissals", "losses"});
+  const auto document_set = document::document_set::parse(*text);
+  REQUIRE(document_set);
+  const document::edition* const saved = document_set->find({"dismissals", "losses"});
   return saved == nullptr ? 0 : list_in(parse_json(saved->text), "dismissals").size();
 }
 

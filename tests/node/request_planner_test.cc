@@ -134,11 +134,11 @@ TEST_CASE("K32: records from a node that ignores a condition are filtered, which
   api::part_ask ask = ask_with({{"where", "host=web1"}});
   ask.hashes = true;
   answer_summary said = first_word(ask.q, {});
-  const api::part_terms current = api::negotiate(ask, said, false, "").value();
+  const api::peer_compatibility current = api::negotiate(ask, said, false, "").value();
   CHECK_FALSE((current.outdated || current.must_filter || current.retry));
 
   said.where = 0;
-  const api::part_terms older = api::negotiate(ask, said, false, "").value();
+  const api::peer_compatibility older = api::negotiate(ask, said, false, "").value();
   CHECK((older.outdated && older.must_filter));
   CHECK_FALSE(older.retry.value().hashes);
   ask.hashes = false;
@@ -149,14 +149,15 @@ TEST_CASE("K32: a node that parses fields by other rules is sent a broader query
   const api::part_ask ask = ask_with({{"search", "status>=500 OR fatal"}, {"limit", "5"}});
   answer_summary said = first_word(ask.q, {});
   said.field_rules = field_rules - 1;
-  const api::part_terms terms = api::negotiate(ask, said, false, "").value();
+  const api::peer_compatibility terms = api::negotiate(ask, said, false, "").value();
   CHECK((terms.must_filter && !terms.outdated));
   CHECK(terms.retry.value().q.limit == no_limit);
 }
 
 TEST_CASE("E5: a node that knows other erasures is asked again without the limit", "[node]") {
   const api::part_ask ask = ask_with({{"limit", "5"}});
-  const api::part_terms terms = api::negotiate(ask, first_word(ask.q, {}), false, "ab").value();
+  const api::peer_compatibility terms =
+      api::negotiate(ask, first_word(ask.q, {}), false, "ab").value();
   CHECK((terms.must_filter && !terms.outdated));
   CHECK(terms.retry.value().q.limit == no_limit);
 }

@@ -173,7 +173,7 @@ TEST_CASE("sources: an agent's report can be serialised by one node and parsed b
           "[node]") {
   const ulid by = ulid::make(7, 8, 9);
   const session::holdings h{"web1-1", "web 1", noon_ms, noon_ms - 5, 3, {"web"}, false, false};
-  const std::string line = format(heard_holdings{h, by, noon_boot - 5s}, noon_boot);
+  const std::string line = format(received_backlog{h, by, noon_boot - 5s}, noon_boot);
   REQUIRE(line.ends_with('\n'));
   const auto read = parse_heard_holdings(line.substr(0, line.size() - 1), noon_boot + 1h);
   REQUIRE(read);

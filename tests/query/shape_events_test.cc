@@ -107,7 +107,7 @@ event_patterns new_events(const event_lines& earlier, const event_lines& recent)
                      table_of_events(recent));
   found.learn(table_of_events(earlier), new_patterns::doubt::none);
   event_patterns shown;
-  for (const shape_row& row : found.patterns()) shown.insert(shown_shape(row.text, " < "));
+  for (const pattern_count_row& row : found.patterns()) shown.insert(shown_shape(row.text, " < "));
   return shown;
 }
 

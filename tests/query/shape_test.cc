@@ -7,11 +7,11 @@
 #include "oklog/base/prng.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf8.h"
-#include "oklog/query/known_shapes.h"
+#include "oklog/query/known_patterns.h"
 #include "oklog/query/new_patterns.h"
 #include "oklog/query/sought_shapes.h"
-#include "query/shapes/shape_words.h"
-#include "query/shapes/shape_writer.h"
+#include "query/patterns/pattern_builder.h"
+#include "query/patterns/pattern_tokens.h"
 
 using namespace oklog;
 
@@ -53,9 +53,9 @@ shape_table table_of_shapes(const std::vector<std::string>& shapes,
   return table;
 }
 
-std::map<std::string, std::uint64_t> lines_by_pattern(const std::vector<shape_row>& rows) {
+std::map<std::string, std::uint64_t> lines_by_pattern(const std::vector<pattern_count_row>& rows) {
   std::map<std::string, std::uint64_t> lines;
-  for (const shape_row& row : rows) lines[row.text] += row.lines;
+  for (const pattern_count_row& row : rows) lines[row.text] += row.lines;
   return lines;
 }
 
@@ -111,7 +111,7 @@ TEST_CASE("shapes: the cache of masked text never changes a pattern") {
   prng random(Catch::rngSeed());
   for (int i = 0; i < 20'000; ++i) {
     // Words that are added one at a time are too short for the cache.
-    shape_writer plain;
+    pattern_builder plain;
     plain.clear(false);
     const std::string app = random.chance(1, 4) ? parts[random.below(parts.size())] : "";
     plain.add(app);
@@ -125,7 +125,7 @@ TEST_CASE("shapes: the cache of masked text never changes a pattern") {
     }
     INFO(app << text);
     for (int again = 0; again < 2; ++again) {
-      shape_writer cached;
+      pattern_builder cached;
       cached.clear(false);
       cached.add(app);
       cached.add(text);
@@ -162,7 +162,7 @@ TEST_CASE("shapes: a pattern is short, printable and independent of other lines"
     REQUIRE(valid_utf8(shape));
     REQUIRE(std::ranges::none_of(shown_shape(shape),
                                  [](char c) { return is_digit(c) || (c & 0xe0) == 0; }));
-    for (const pattern_id& family : shape_words(shape).families_of_one_word()) {
+    for (const pattern_id& family : pattern_tokens(shape).families_of_one_word()) {
       REQUIRE(parse_pattern_id(format(family)) == family);
       family_set one;
       one.add(family);
@@ -198,7 +198,7 @@ TEST_CASE(
 TEST_CASE(
     "shapes: once a position in a pattern has held 20 different words, another word there does not "
     "create a new pattern") {
-  known_shapes known;
+  known_patterns known;
   for (int twice = 0; twice < 2; ++twice) {
     for (const std::string& shape : logins_of(0, 19)) known.add(shape);
   }
@@ -242,7 +242,7 @@ TEST_CASE("shapes: a pattern table survives serialization, and a truncated one i
 
 TEST_CASE("shapes: a condition on _pattern accepts the IDs of both merged and unmerged patterns") {
   const std::string disk = format(id_of_shape("disk <*> is full"));
-  const std::string login = format(shape_words("login of ann refused").family(word_bit(2)));
+  const std::string login = format(pattern_tokens("login of ann refused").family(word_bit(2)));
   CHECK(meets_pattern_condition("_pattern=" + disk, R"({"msg":"disk 7 is full"})"));
   CHECK_FALSE(meets_pattern_condition("_pattern=" + disk, "disk 7 is gone"));
   const std::string without = "_pattern!=" + disk + "," + login;

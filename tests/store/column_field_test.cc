@@ -255,7 +255,7 @@ TEST_CASE(
     CHECK(field.entries(field.parts()[0]).value().size() >= 4);
   }
   REQUIRE(field.read(e.block, field_name("duration_ms")));
-  REQUIRE(field.parts()[0].shape == field_shape::integers);
+  REQUIRE(field.parts()[0].shape == field_layout::integers);
   CHECK(field.parts()[0].form->is_plain_number());
   CHECK(field.parts()[0].form->highest > 990);
   CHECK(field.parts()[0].form->highest < 1000);

@@ -8,8 +8,8 @@
 #include "columns/lines.h"
 #include "oklog/base/bytes.h"
 #include "oklog/base/text.h"
-#include "store/scan/columns/shape_plan.h"
-#include "store/scan/shape_memo.h"
+#include "store/scan/columns/pattern_plan.h"
+#include "store/scan/pattern_cache.h"
 
 using namespace oklog;
 
@@ -107,7 +107,7 @@ TEST_CASE("patterns: only a few columns affect the patterns of typical lines", "
 TEST_CASE("patterns: a line's cached pattern is the same as the pattern computed from its text",
           "[store]") {
   test::line_maker maker(56);
-  shape_memo memo;
+  pattern_cache memo;
   batch records;
   for (int round = 0; round < 1000; ++round) {
     std::vector<std::string> lines{maker.line(test::line_style::hostile)};
@@ -120,7 +120,7 @@ TEST_CASE("patterns: a line's cached pattern is the same as the pattern computed
     for (const std::string& line : lines) records.add({ulid_min, "web", line});
   }
   const std::vector<std::uint32_t> numbers = memo.numbers_of(records);
-  const std::vector<line_shape> shapes = memo.shapes();
+  const std::vector<masked_line> shapes = memo.shapes();
   auto number = numbers.begin();
   records.for_each(
       [&](const record_view& r) { REQUIRE(shapes[*number++].text == shape_of(r.text)); });

@@ -163,7 +163,7 @@ class layout_questions {
     const auto parsed = logql::parse(text);
     const auto plan = logql::metric_plan::make(std::get<logql::metric>(parsed.value()),
                                                {begin, begin + std::int64_t{written_ms}, 2000});
-    const logql::sample_question& samples = plan.value().questions().front();
+    const logql::sample_request& samples = plan.value().questions().front();
     params_ = logql::lower(samples.range.lines, {}).asked;
     const auto series = logql::make_series_question(samples, {.may_cut = true});
     asked_.counts.emplace(histogram_axis(), count_question{.series = series.value()});
@@ -187,8 +187,9 @@ std::string text_of_layout_counts(const time_histogram& counts) {
       for (const series_cell& c : cells) all << ';' << c.span << ' ' << c.count << ' ' << c.sum;
     }
   } else if (counts.table_as<shape_table>() != nullptr) {
-    std::map<std::string, shape_row> rows;
-    for (const shape_row& row : counts.table_as<shape_table>()->rows()) rows.emplace(row.text, row);
+    std::map<std::string, pattern_count_row> rows;
+    for (const pattern_count_row& row : counts.table_as<shape_table>()->rows())
+      rows.emplace(row.text, row);
     for (const auto& [text, row] : rows) {
       all << '\n' << text << name(row.level) << format(row.first) << format(row.last);
       for (const std::uint64_t n : row.counts) all << ' ' << n;

@@ -44,7 +44,7 @@ class census_table final : public block_table {
     shaped_lines::source source = source_of(origin_of(r), r.text, reader_, asked_->formats());
     const std::string service(source.service);
     source.service = service;
-    const line_shape shape = reader_.shape(r.text);
+    const masked_line shape = reader_.shape(r.text);
     count(r.id, source, source.level.value_or(shape.level), shape.text, r.text);
   }
 

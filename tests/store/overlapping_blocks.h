@@ -36,7 +36,7 @@ inline std::vector<batch> blocks_of(const plain_records& records, std::size_t bl
   return all;
 }
 
-struct shelf {
+struct document_set {
   segment_ptr put(const std::vector<batch>& blocks, bool columnar = false) {
     REQUIRE(disk.make_dirs("/s"));
     return std::make_shared<const store_segment>(

@@ -143,7 +143,7 @@ class watched_question final : public series_question {
 };
 
 // Returns a query whose windows have gaps between them, and start and end inside blocks.
-logql::sample_question sample_question_of(const std::string& text) {
+logql::sample_request sample_question_of(const std::string& text) {
   const auto parsed = logql::parse(text);
   REQUIRE(parsed);
   const auto plan =
@@ -152,7 +152,7 @@ logql::sample_question sample_question_of(const std::string& text) {
   return plan->questions().front();
 }
 
-std::shared_ptr<watched_question> series_question_of(const logql::sample_question& asked) {
+std::shared_ptr<watched_question> series_question_of(const logql::sample_request& asked) {
   auto made = logql::make_series_question(asked, {.may_cut = true});
   REQUIRE(made);
   return std::make_shared<watched_question>(std::move(*made));
@@ -181,7 +181,7 @@ std::string contents_of(const series_table& table) {
   return std::to_string(reader.size()) + " series, hash " + std::to_string(xxh3_64(all.str()));
 }
 
-std::string sampled_one_by_one(const logql::sample_question& asked, const series_blocks& stored) {
+std::string sampled_one_by_one(const logql::sample_request& asked, const series_blocks& stored) {
   logql::sampler_run sampler(*logql::sampler::make(asked, {}, 0));
   series_table table(asked.needs);
   for (const series_row& r : stored.rows) {
@@ -200,8 +200,7 @@ struct scanned_series {
   std::string contents() const { return contents_of(counts.table_as<series_counts>()->table()); }
 };
 
-scanned_series scan_series(const logql::sample_question& asked,
-                           const std::vector<block_ref>& blocks,
+scanned_series scan_series(const logql::sample_request& asked, const std::vector<block_ref>& blocks,
                            std::shared_ptr<table_memory> memory = nullptr) {
   query q = make_query(logql::lower(asked.range.lines, {}).asked);
   q.labels = true;
@@ -371,7 +370,7 @@ TEST_CASE(
     for (std::size_t n = 0; n < questions; ++n) {
       const std::string text = queries.next();
       CAPTURE(seed, text);
-      const logql::sample_question asked = sample_question_of(text);
+      const logql::sample_request asked = sample_question_of(text);
       const std::string expected = sampled_one_by_one(asked, stored);
       const scanned_series of_text = scan_series(asked, stored.text);
       const scanned_series of_columns = scan_series(asked, stored.columns);
@@ -405,7 +404,7 @@ TEST_CASE("series: typical metric queries run the full LogQL pipeline on only a 
                 | drop __error__, __error_details__ | user!="" [1s])))",
              quantile}) {
       CAPTURE(text, parsed);
-      const logql::sample_question asked = sample_question_of(text);
+      const logql::sample_request asked = sample_question_of(text);
       const scanned_series found = scan_series(asked, stored.columns);
       CHECK(found.contents() == sampled_one_by_one(asked, stored));
       CHECK(found.counts.table_as<series_counts>()->table().cells() > 0);
@@ -427,7 +426,7 @@ TEST_CASE("series: metadata on lines does not make the LogQL pipeline run more o
                 | drop __error__ [1s])))",
                              R"(max_over_time({app="shop"} | unwrap n [1s]) by (pod))"}) {
       CAPTURE(text, style);
-      const logql::sample_question asked = sample_question_of(text);
+      const logql::sample_request asked = sample_question_of(text);
       const scanned_series found = scan_series(asked, stored.columns);
       CHECK(found.contents() == sampled_one_by_one(asked, stored));
       CHECK(found.counts.table_as<series_counts>()->table().cells() > 0);

@@ -89,7 +89,7 @@ class shop_store {
 
 std::map<std::string, std::string> described_shapes(const time_histogram& counts) {
   std::map<std::string, std::string> all;
-  for (const shape_row& row : counts.table_as<shape_table>()->rows()) {
+  for (const pattern_count_row& row : counts.table_as<shape_table>()->rows()) {
     std::string& said = all[row.text];
     said.append(name(row.level))
         .append(format(row.first))

@@ -16,8 +16,8 @@
 #include "oklog/query/sought_shapes.h"
 #include "oklog/store/scan_plan.h"
 #include "oklog/store/time_parts.h"
+#include "query/patterns/old_ids.h"
 #include "query/random_regexes.h"
-#include "query/shapes/old_ids.h"
 #include "store/fuzzed_variables.h"
 #include "store/line_census.h"
 #include "store/pattern_fuzzer.h"
@@ -318,7 +318,7 @@ class trial_query {
       const auto parsed = logql::parse(values("logql").front());
       const auto plan = logql::metric_plan::make(std::get<logql::metric>(parsed.value()),
                                                  {begin, begin + std::int64_t{stored_ms}, 600'000});
-      const logql::sample_question& samples = plan.value().questions().front();
+      const logql::sample_request& samples = plan.value().questions().front();
       const parameters lowered = logql::lower(samples.range.lines, {}).asked;
       params.insert(params.end(), lowered.begin(), lowered.end());
       return {.series =
@@ -401,8 +401,8 @@ class trial_query {
   }
 
   void print_patterns(const shape_table& table, std::ostream& out) const {
-    std::map<std::string_view, const shape_row*> rows;
-    for (const shape_row& row : table.rows()) {
+    std::map<std::string_view, const pattern_count_row*> rows;
+    for (const pattern_count_row& row : table.rows()) {
       if (!q_.sought || q_.sought->concerns(row)) rows.emplace(row.text, &row);
     }
     for (const auto& [text, row] : rows) {

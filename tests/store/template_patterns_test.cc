@@ -5,11 +5,11 @@
 #include "oklog/columns/encoder.h"
 #include "oklog/segment/block.h"
 #include "store/pattern_fuzzer.h"
-#include "store/scan/block_shapes.h"
+#include "store/scan/block_pattern_counts.h"
 #include "store/scan/columns/template_groups.h"
 #include "store/scan/columns/template_shapes.h"
 #include "store/scan/kept_shapes.h"
-#include "store/scan/shape_memo.h"
+#include "store/scan/pattern_cache.h"
 #include "store/write/column_rules.h"
 
 namespace oklog::template_patterns_test {
@@ -36,9 +36,9 @@ struct template_block {
   batch records;
 };
 
-void check_shape(std::string_view line, const line_shape& got) {
+void check_shape(std::string_view line, const masked_line& got) {
   static field_reader reader;
-  const line_shape wanted = reader.shape(line);
+  const masked_line wanted = reader.shape(line);
   if (got.text != wanted.text || got.level != wanted.level) {
     FAIL(line << "\ngot " << name(got.level) << ": " << got.text << "\ninstead of "
               << name(wanted.level) << ": " << wanted.text);
@@ -47,9 +47,9 @@ void check_shape(std::string_view line, const line_shape& got) {
 
 void compare_with_single_lines(template_block& block, const std::vector<std::uint32_t>& selected) {
   const std::string encoded = encode_template_shapes(block.reader, selected).value().value();
-  std::vector<line_shape> shapes;
-  const std::vector<std::uint32_t> numbers = block_shapes(encoded).list(shapes);
-  block_shapes::encoder plain;
+  std::vector<masked_line> shapes;
+  const std::vector<std::uint32_t> numbers = block_pattern_counts(encoded).list(shapes);
+  block_pattern_counts::encoder plain;
   std::vector<std::uint32_t> kinds(block.lines.size());
   for (const std::uint32_t line : selected) {
     check_shape(block.lines[line], shapes[numbers[line]]);
@@ -59,9 +59,9 @@ void compare_with_single_lines(template_block& block, const std::vector<std::uin
 }
 
 void compare_memo_with_single_lines(const template_block& block) {
-  shape_memo memo;
+  pattern_cache memo;
   const std::vector<std::uint32_t> numbers = memo.numbers_of(block.records);
-  const std::vector<line_shape> shapes = memo.shapes();
+  const std::vector<masked_line> shapes = memo.shapes();
   for (const std::uint32_t line : block.all) check_shape(block.lines[line], shapes[numbers[line]]);
 }
 
@@ -140,7 +140,7 @@ TEST_CASE("K64: the patterns that a merge keeps equal those that it would count 
   const auto packed = [&](const encoded_block& encoded, shortcut_set disabled) {
     const block_patterns patterns = patterns_of_block(encoded, block.records, disabled).value();
     shape_table table(1);
-    for (const shape_row& row : patterns.rows) table.add_row(row);
+    for (const pattern_count_row& row : patterns.rows) table.add_row(row);
     std::string bytes;
     table.pack(bytes);
     return bytes;

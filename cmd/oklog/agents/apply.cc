@@ -45,11 +45,11 @@ std::string unsupported_hosts_text(const fleet::input_document& d) {
   return text;
 }
 
-std::string plan_text(const planned_input& p, const fleet::fleet_reach& preview,
+std::string plan_text(const planned_input& p, const fleet::fleet_preview& preview,
                       const api::fleet_view& all) {
   if (!p.changes()) return p.name + " is unchanged\n";
   std::string what = p.before ? "changes version " + std::to_string(p.at.number) : "is new";
-  const auto reach = std::ranges::find(preview, p.name, &fleet::input_reach::name);
+  const auto reach = std::ranges::find(preview, p.name, &fleet::input_preview::name);
   if (reach != preview.end()) what += ", " + reach_text(*reach, all);
   return p.name + " " + what + "\n" +
          changes_text(p.before ? *p.before : fleet::input_document{}, p.is) +
@@ -57,18 +57,18 @@ std::string plan_text(const planned_input& p, const fleet::fleet_reach& preview,
 }
 
 // Returns an empty preview if the node cannot provide one. The change can still be applied.
-env::awaitable<fleet::fleet_reach> preview_of(const agents_call& c,
-                                              const std::vector<planned_input>& planned) {
+env::awaitable<fleet::fleet_preview> preview_of(const agents_call& c,
+                                                const std::vector<planned_input>& planned) {
   fleet::proposal change;
   for (const planned_input& p : planned) {
     if (p.changes()) change.inputs.emplace(p.name, p.is);
   }
-  if (change.inputs.empty()) co_return fleet::fleet_reach{};
+  if (change.inputs.empty()) co_return fleet::fleet_preview{};
   auto reach = co_await api::ask_reach(c.by, c.node, change);
   if (reach) co_return std::move(*reach);
   (void)say_agents("cannot preview which agents this change affects: " + reach.error().what,
                    exit_done);
-  co_return fleet::fleet_reach{};
+  co_return fleet::fleet_preview{};
 }
 
 env::awaitable<result<std::vector<planned_input>>> plan(const agents_call& c,
@@ -115,7 +115,7 @@ env::awaitable<int> apply_inputs(const agents_call& c, std::vector<typed_input> 
   if (!view) co_return co_await say_not_shown(c, view.error());
   auto planned = co_await plan(c, std::move(typed));
   if (!planned) co_return say_agents(planned.error(), "");
-  const fleet::fleet_reach preview = co_await preview_of(c, *planned);
+  const fleet::fleet_preview preview = co_await preview_of(c, *planned);
   std::string text;
   for (const planned_input& p : *planned) text += plan_text(p, preview, *view);
   (void)write_out(text);

@@ -41,7 +41,7 @@ setting_lines settings_lines(const fleet::input_document& d) {
   for (const fleet::pause_switch& s : d.switched) {
     all.emplace_back(s.paused ? "stopped on" : "started on", selection_text(s.on));
   }
-  for (const fleet::reset_order& r : d.resets) {
+  for (const fleet::reset_command& r : d.resets) {
     all.emplace_back("reset",
                      (r.on.empty() ? "all" : selection_text(r.on)) + ", " +
                          format_whole_seconds(from_unix_ms(static_cast<std::int64_t>(r.id.ms()))));

@@ -91,7 +91,7 @@ env::awaitable<int> do_for_chosen(const agents_call& c, api::fleet_view& all,
 
 // `before` lists the agents that each input applied to before the tags were changed.
 env::awaitable<result<std::vector<orphaned_input>>> find_orphaned_inputs(
-    const agents_call& c, const result<fleet::fleet_reach>& before) {
+    const agents_call& c, const result<fleet::fleet_preview>& before) {
   if (!before) co_return before.error();
   const fleet::proposal no_change;
   CO_TRY_LET(const auto after, co_await api::ask_reach(c.by, c.node, no_change));
@@ -102,7 +102,7 @@ env::awaitable<result<std::vector<orphaned_input>>> find_orphaned_inputs(
 
 // Without this warning, renaming a tag would silently stop the inputs that use the old name.
 env::awaitable<void> warn_of_orphaned_inputs(const agents_call& c,
-                                             const result<fleet::fleet_reach>& before) {
+                                             const result<fleet::fleet_preview>& before) {
   const auto orphans = co_await find_orphaned_inputs(c, before);
   if (!orphans) {
     (void)say_agents("cannot check which inputs this affects: " + orphans.error().what, exit_done);

@@ -48,7 +48,7 @@ std::string name_of(const api::seen_agent& a, const api::fleet_view& among) {
   return printable(same > 1 || a.said.host.empty() ? a.said.id : a.said.host);
 }
 
-std::string reach_text(const fleet::input_reach& reach, const api::fleet_view& all) {
+std::string reach_text(const fleet::input_preview& reach, const api::fleet_view& all) {
   const std::size_t n = reach.reached.size();
   std::string out = "applies to " + std::to_string(n) + (n == 1 ? " agent" : " agents");
   for (std::size_t i = 0; i < std::min(n, reached_shown); ++i) {
@@ -60,14 +60,14 @@ std::string reach_text(const fleet::input_reach& reach, const api::fleet_view& a
   if (reach.later.empty()) return "applies to no known agents";
   // In a small fleet, the rollout may include no agent, so name the agent that would be first.
   const auto first =
-      std::ranges::min_element(reach.later, {}, &fleet::input_reach::later_agent::percent);
+      std::ranges::min_element(reach.later, {}, &fleet::input_preview::later_agent::percent);
   return out + ": " + name_by_id(first->id, all) + " will be the first to receive it, at " +
          std::to_string(first->percent) + "%";
 }
 
-std::string overlaps_text(const fleet::input_reach& reach) {
+std::string overlaps_text(const fleet::input_preview& reach) {
   std::string out;
-  for (const fleet::input_reach::overlap& o : reach.overlaps) {
+  for (const fleet::input_preview::overlap& o : reach.overlaps) {
     const std::string reader = o.reader.empty() ? "a local input" : printable(o.reader);
     out += "! " + reader + " and " + printable(o.other) + " both match " + printable(o.path) +
            " on " + std::to_string(o.agents) + (o.agents == 1 ? " agent. " : " agents. ");
@@ -81,12 +81,12 @@ std::string overlaps_text(const fleet::input_reach& reach) {
 }
 
 std::vector<orphaned_input> orphaned_inputs(const std::vector<api::named_edition>& inputs,
-                                            const fleet::fleet_reach& before,
-                                            const fleet::fleet_reach& after) {
+                                            const fleet::fleet_preview& before,
+                                            const fleet::fleet_preview& after) {
   std::vector<orphaned_input> out;
   for (const api::named_edition& input : inputs) {
-    const auto was = std::ranges::find(before, input.name, &fleet::input_reach::name);
-    const auto is = std::ranges::find(after, input.name, &fleet::input_reach::name);
+    const auto was = std::ranges::find(before, input.name, &fleet::input_preview::name);
+    const auto is = std::ranges::find(after, input.name, &fleet::input_preview::name);
     if (was == before.end() || is == after.end()) continue;
     if (was->selects_nobody() || !is->selects_nobody()) continue;
     auto d = fleet::parse_input_document(input.is.text);

@@ -21,10 +21,10 @@ std::string name_of(const api::seen_agent& a, const api::fleet_view& among);
 const fleet::input_report* report_on(const api::seen_agent& a, const std::string& name);
 
 // Returns text such as "applies to 2 agents: web1, web2". Names are looked up in `all`.
-std::string reach_text(const fleet::input_reach& reach, const api::fleet_view& all);
+std::string reach_text(const fleet::input_preview& reach, const api::fleet_view& all);
 
 // Returns a line for each other input that matches the same files, naming the one that reads them.
-std::string overlaps_text(const fleet::input_reach& reach);
+std::string overlaps_text(const fleet::input_preview& reach);
 
 // An input that no longer applies to any agent.
 struct orphaned_input {
@@ -33,8 +33,8 @@ struct orphaned_input {
 };
 // Returns the inputs that applied to some agent in `before`, but apply to none in `after`.
 std::vector<orphaned_input> orphaned_inputs(const std::vector<api::named_edition>& inputs,
-                                            const fleet::fleet_reach& before,
-                                            const fleet::fleet_reach& after);
+                                            const fleet::fleet_preview& before,
+                                            const fleet::fleet_preview& after);
 
 enum class follows {
   yes,

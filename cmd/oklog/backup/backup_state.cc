@@ -26,15 +26,15 @@ std::string own_file_target(const std::string& path) {
   return std::string(backup::own_route) + "?file=" + path;
 }
 
-env::awaitable<result<document::shelf>> back_up_documents(backup_run& run) {
+env::awaitable<result<document::document_set>> back_up_documents(backup_run& run) {
   const std::string path = "documents.json";
-  document::shelf all;
+  document::document_set all;
   CO_TRY_LET(const std::string before, run.dir.read(path));
-  if (auto known = document::shelf::parse(before)) all = std::move(*known);
+  if (auto known = document::document_set::parse(before)) all = std::move(*known);
   for (const backup::node_report& node : run.found.nodes) {
     if (node.documents == to_hex(all.digest())) continue;
     const auto text = co_await read_for_backup(run, node.id, own_file_target(path));
-    const auto theirs = text ? document::shelf::parse(*text) : text.error();
+    const auto theirs = text ? document::document_set::parse(*text) : text.error();
     if (theirs) all.merge(*theirs);
     if (!theirs) run.miss(node, "the configuration", theirs.error());
   }
@@ -60,15 +60,15 @@ env::awaitable<result<>> back_up_hashed_file(backup_run& run, std::string path, 
 }
 
 struct merged_journal {
-  std::vector<node::journal_piece> pieces;
-  node::piece_set known;
-  node::piece_set replaced;
+  std::vector<node::checkpoint_entry> pieces;
+  node::checkpoint_id_set known;
+  node::checkpoint_id_set replaced;
 
   void add(std::string_view bytes) {
-    for (node::journal_piece& piece : node::read_pieces(bytes)) {
+    for (node::checkpoint_entry& piece : node::read_pieces(bytes)) {
       if (!known.add(piece.id)) continue;
-      const auto older =
-          piece.holds.empty() ? node::piece_set() : node::piece_set::decode(piece.holds);
+      const auto older = piece.holds.empty() ? node::checkpoint_id_set()
+                                             : node::checkpoint_id_set::decode(piece.holds);
       if (older) known.merge(*older);
       if (older) replaced.merge(*older);
       pieces.push_back(std::move(piece));
@@ -81,7 +81,7 @@ void erase_from_alert(merged_journal& journal, const std::string& text, erased_p
   if (erased->empty()) return;
   if (const auto rule = standing::parse_alert(text))
     erased = api::erased_for(rule->question, erased);
-  for (node::journal_piece& piece : journal.pieces) {
+  for (node::checkpoint_entry& piece : journal.pieces) {
     auto state = standing::alert_state::decode(piece.bytes);
     if (state && state->drop_erased(*erased)) piece.bytes = state->encode();
   }
@@ -105,7 +105,7 @@ env::awaitable<result<>> back_up_journal(backup_run& run, std::string path, api:
   if (journal.pieces.empty()) co_return result<>{};
   if (which.title.kind == "alert") erase_from_alert(journal, text, run.erasures.in_force()->listed);
   std::string bytes(backup_journal_head);
-  for (const node::journal_piece& piece : journal.pieces) {
+  for (const node::checkpoint_entry& piece : journal.pieces) {
     if (!journal.replaced.has(piece.id)) node::put_piece(bytes, piece);
   }
   co_return run.dir.put(path, bytes);
@@ -113,7 +113,7 @@ env::awaitable<result<>> back_up_journal(backup_run& run, std::string path, api:
 
 // Copies the list and the journals of an alert or output, and adds their paths to `needed`. A
 // recently replaced or removed rule still has a journal, which is needed to resolve its alerts.
-env::awaitable<result<>> back_up_job(backup_run& run, const document::shelf& all,
+env::awaitable<result<>> back_up_job(backup_run& run, const document::document_set& all,
                                      document::title job, std::set<std::string>& needed) {
   const document::edition* const current = all.find(job);
   const std::string list = current != nullptr ? standing::list_of_job(current->text) : "";
@@ -175,7 +175,7 @@ env::awaitable<result<>> back_up_erasures(backup_run& run) {
 }
 
 env::awaitable<result<>> back_up_configuration(backup_run& run) {
-  CO_TRY_LET(const document::shelf all, co_await back_up_documents(run));
+  CO_TRY_LET(const document::document_set all, co_await back_up_documents(run));
   run.restored_gaps = backup::restored_gaps(all);
   std::set<std::string> needed;
   const node::case_ledger cases = node::read_case_ledger(all);

@@ -28,10 +28,10 @@ std::string loss_lines(const api::bucket_losses& losses) {
   return text;
 }
 
-std::string lives_table(const std::vector<api::bucket_life>& lives) {
+std::string lives_table(const std::vector<api::cluster_usage>& lives) {
   std::vector<std::vector<std::string>> rows{
       {"CLUSTER", "", "OBJECTS", "SIZE", "FROM", "TO", "LISTED UNTIL"}};
-  for (const api::bucket_life& life : lives) {
+  for (const api::cluster_usage& life : lives) {
     rows.push_back({format(life.id), rows.size() == 1 ? "this one" : "adopted",
                     with_commas(life.objects), bytes_text(life.bytes), bucket_time_text(life.from),
                     bucket_time_text(life.to), bucket_time_text(life.listed_until)});
@@ -86,7 +86,7 @@ std::string bucket_text(const api::bucket_report& report) {
 std::string adoption_text(const api::bucket_report& report, const ulid& old) {
   std::string text = "This cluster has adopted the data of cluster " + format(old) + "\n";
   const bool is_former = is_former_id(report, old);
-  for (const api::bucket_life& life : report.lives) {
+  for (const api::cluster_usage& life : report.lives) {
     if (life.id != old || !life.to) continue;
     text += wrapped("You can now search that cluster's lines from " + bucket_time_text(life.from) +
                     " to " + bucket_time_text(life.to) + " (" + bytes_text(life.bytes) +

@@ -189,14 +189,17 @@ class config_reader {
     return {};
   }
 
-  result<> read_panels(const yaml_node& key, const yaml_node& value, typed_object& board) {
+  result<> read_panels(const yaml_node& key, const yaml_node& value,
+                       typed_object& dashboard_document) {
     if (!value.is_list()) return yaml_mistake(key, "panels: expected a list");
     for (const yaml_node& one : value.items) {
       if (!one.is_map()) return yaml_mistake(one, "expected a panel, such as `- title: Errors`");
       typed_object panel;
       TRY(read_members(config_panel, one, panel));
-      board.form["panels"].push_back(std::move(panel.form));
-      board.lines["panel " + std::to_string(board.form["panels"].size())] = panel.lines[""];
+      dashboard_document.form["panels"].push_back(std::move(panel.form));
+      dashboard_document
+          .lines["panel " + std::to_string(dashboard_document.form["panels"].size())] =
+          panel.lines[""];
     }
     return {};
   }

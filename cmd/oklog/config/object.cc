@@ -104,7 +104,7 @@ std::string rule_question(const config_kind& kind, const ordered_json& form) {
 
 // Normalizes a query, so that equivalent ways of writing it compare equal.
 result<parameters> meaning_of_question(const std::string& text) {
-  TRY_LET(const query q, api::parse_question(text));
+  TRY_LET(const query q, api::parse_saved_query(text));
   parameters all = to_parameters(q);
   std::ranges::sort(all);
   return all;
@@ -114,7 +114,7 @@ result<parameters> meaning_of_question(const std::string& text) {
 error blame_query_key(const ordered_json& form, const error& why) {
   for (const std::string& key : config_keys("topic extract case q and not where search format")) {
     const std::string keys = key == "topic" ? key : key + " regex i extract";
-    const auto alone = api::parse_question(query_string_of(form, keys));
+    const auto alone = api::parse_saved_query(query_string_of(form, keys));
     if (alone || !form.contains(key)) continue;
     std::string what = alone.error().what;
     for (const std::string& head : {std::string("question: "), "parsing '" + key + "': "}) {
@@ -166,7 +166,7 @@ result<std::string> page_query_to_store(const ordered_json& form, const ordered_
                             "expected 5m, 15m, 1h, 12h, 1d, 3d or 7d. For another "
                             "period, use `from`.");
   }
-  const auto valid = api::parse_question(query_string_of(form, rule_query_keys));
+  const auto valid = api::parse_saved_query(query_string_of(form, rule_query_keys));
   if (!valid) return blame_query_key(form, valid.error());
   return "?" + (wanted.empty() ? "q=" : wanted);
 }

@@ -19,7 +19,7 @@ using config_action = config_change::action;
 
 // Returns true if the drop rule reads fields, which a log format could define.
 bool may_use_formats(const config_change& change) {
-  const auto q = api::parse_question(text_in(change.after.document, "question"));
+  const auto q = api::parse_saved_query(text_in(change.after.document, "question"));
   return !q || q->where.asks_text() || q->lacks_format() || change.after.document.contains("by");
 }
 
@@ -280,7 +280,7 @@ class config_planner {
     CO_TRY_LET(const auto agents, co_await api::ask_fleet(cluster_.by, cluster_.node));
     CO_TRY_LET(const auto all, co_await api::ask_reach(cluster_.by, cluster_.node, proposed));
     for (config_change& change : plan_.changes) {
-      const auto reach = std::ranges::find(all, change.after.name, &fleet::input_reach::name);
+      const auto reach = std::ranges::find(all, change.after.name, &fleet::input_preview::name);
       if (change.after.kind->document != "input" || change.differences.empty() ||
           reach == all.end())
         continue;

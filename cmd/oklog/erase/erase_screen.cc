@@ -54,7 +54,7 @@ std::string what_stays(const erasure_findings& found, const std::vector<std::str
          erase_section("The cluster cannot erase:", beyond);
 }
 
-std::string files_left(const api::place_receipt& p, const char* noun) {
+std::string files_left(const api::location_receipt& p, const char* noun) {
   std::string text;
   if (p.holding > 0) text = erase_count(p.holding, noun) + " to rewrite";
   if (p.holding > 0 && p.unchecked > 0) text += " and ";
@@ -63,7 +63,7 @@ std::string files_left(const api::place_receipt& p, const char* noun) {
 }
 
 // Describes the erasure's status on one node or bucket, as a phrase that follows its name.
-std::string what_place_does(const api::place_receipt& p, const char* noun) {
+std::string what_place_does(const api::location_receipt& p, const char* noun) {
   if (p.state == api::erase_working) return files_left(p, noun);
   if (p.state == api::erase_behind) return "is still synchronizing the list of erased lines";
   if (p.state == api::erase_silent) return "is not responding";
@@ -81,7 +81,7 @@ std::string progress_of_erasure(const api::erase_receipt& r) {
     text += ", except for the objects of other clusters";
   }
   std::size_t left = 0;
-  for (const api::place_receipt& p : r.nodes) {
+  for (const api::location_receipt& p : r.nodes) {
     if (p.gone() || ++left > listed_nodes_max) continue;
     text.append("; ").append(printable(p.name)).append(" ").append(what_place_does(p, "file"));
   }
@@ -143,10 +143,10 @@ std::string late_lines_of_receipt(const api::erase_receipt& r) {
 
 std::vector<std::string> obstacles_of_receipt(const api::erase_receipt& r) {
   std::vector<std::string> all;
-  const auto add = [&all](const api::place_receipt& p) {
+  const auto add = [&all](const api::location_receipt& p) {
     for (const std::string& sentence : p.obstacles) all.push_back(p.name + ": " + sentence);
   };
-  for (const api::place_receipt& p : r.nodes) add(p);
+  for (const api::location_receipt& p : r.nodes) add(p);
   if (r.bucket) add(*r.bucket);
   return all;
 }

@@ -161,7 +161,7 @@ env::awaitable<result<>> add_log_format(http::client client, const formats_optio
 
 // Returns how a change of formats breaks an alert or a managed output, or "" if it does not.
 std::string broken_format_use(const json& job, const format_set& before, const format_set& after) {
-  result<query> q = api::parse_question(text_in(job, "question"));
+  result<query> q = api::parse_saved_query(text_in(job, "question"));
   if (!q || !bind_formats(*q, before)) return "";
   const std::string& named = q->format_name;
   if (before.find(named) && !after.find(named)) {

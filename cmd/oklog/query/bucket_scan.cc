@@ -24,7 +24,7 @@ bucket_scan::bucket_scan(env::environment e, bucket::object_search& objects, con
 
 env::awaitable<archive_answer> bucket_scan::run() {
   while (wanted_ && !has_enough()) {
-    std::optional<bucket::search_span> span = co_await objects_.next_span();
+    std::optional<bucket::search_range> span = co_await objects_.next_span();
     if (!span) break;
     co_await scan_span(std::move(*span));
   }
@@ -47,7 +47,7 @@ bool bucket_scan::has_enough() const {
   return answer_.stats.records_matched >= q_.limit;
 }
 
-env::awaitable<void> bucket_scan::scan_span(bucket::search_span span) {
+env::awaitable<void> bucket_scan::scan_span(bucket::search_range span) {
   span.q.count_only = false;
   if (counts_ == nullptr && q_.limit != no_limit) span.q.limit -= answer_.stats.records_matched;
   scan_options options;

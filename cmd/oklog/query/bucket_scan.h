@@ -21,7 +21,7 @@ class bucket_scan {
 
  private:
   bool has_enough() const;
-  env::awaitable<void> scan_span(bucket::search_span span);
+  env::awaitable<void> scan_span(bucket::search_range span);
   env::awaitable<bool> send_with_context(scan& from);
   env::awaitable<void> fetch_context();
 

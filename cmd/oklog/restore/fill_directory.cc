@@ -329,13 +329,13 @@ ulid directory_filler::new_id() {
 // oklog.json is written last, because a node can start from the directory once that file is valid.
 result<> directory_filler::write_identity() {
   const backup::manifest& contents = outcome_.contents;
-  document::shelf documents;
+  document::document_set documents;
   const auto listed = [](const auto& file) { return file.path == node::documents_name; };
   if (std::ranges::any_of(contents.files, listed) &&
       std::ranges::count(outcome_.damaged, node::documents_name) == 0) {
     TRY_LET(const std::string text,
             env::read_file(fs_, in_target(node::documents_name), restored_json_bytes_max));
-    TRY_LET(documents, document::shelf::parse(text));
+    TRY_LET(documents, document::document_set::parse(text));
   }
   restore_hold::record record;
   record.cluster = outcome_.cluster = new_id();

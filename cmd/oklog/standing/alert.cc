@@ -261,11 +261,12 @@ bool explain_alert_hours(env::environment env, const standing::alert_rule& rule)
   const auto zone = machine_zones(env)->named(rule.zone.empty() ? "UTC" : rule.zone);
   if (!zone) return false;
   const wall_time now = env.clock.now();
-  const auto stretch = standing::working_hours(rule.periods, **zone).stretch_at(unix_ms(now));
-  if (stretch.open)
-    return !rule.of_silence() || stretch.begin <= unix_ms(now - rule.over - rule.delay);
+  const auto index_interval =
+      standing::working_hours(rule.periods, **zone).stretch_at(unix_ms(now));
+  if (index_interval.open)
+    return !rule.of_silence() || index_interval.begin <= unix_ms(now - rule.over - rule.delay);
   (void)say_alert("the rule is outside its hours until " +
-                      time_in_rule_zone(env, rule, from_unix_ms(stretch.end)),
+                      time_in_rule_zone(env, rule, from_unix_ms(index_interval.end)),
                   exit_done);
   return false;
 }
@@ -295,7 +296,7 @@ std::variant<standing::alert_rule, int> rule_of(const flags& f, alert_options& o
   standing::alert_rule rule;
   if (auto code = read_condition(f, o, rule)) return *code;
   if (auto code = read_alert_hours(f, o, rule)) return *code;
-  rule.question = api::format_question(question_of(o.asked));
+  rule.question = api::format_saved_query(question_of(o.asked));
   if (auto code = read_list(f, o.asked.pattern, fs)) return *code;
   if (o.asked.pattern.list) rule.list = o.asked.pattern.list->name();
   rule.notify = o.notify;
@@ -349,7 +350,7 @@ std::optional<int> read_receiver(const flags& f, const alert_options& o, standin
 
 // Lists the topics that the node added to a team's query, or returns "" if the query is unchanged.
 std::string topics_added(const std::string& sent, const std::string& saved) {
-  const auto q = api::parse_question(saved);
+  const auto q = api::parse_saved_query(saved);
   if (!q || saved == sent) return "";
   std::string text;
   for (const std::string& topic : q->topics)

@@ -246,7 +246,7 @@ std::variant<standing::transfer_rule, int> transfer_of(const flags& f, standing_
   standing::transfer_rule rule;
   query question = question_of(o.asked);
   question.without_audit = false;  // The node excludes the audit topic unless it is named.
-  rule.question = api::format_question(question);
+  rule.question = api::format_saved_query(question);
   if (auto code = read_list(f, o.asked.pattern, env.fs)) return *code;
   if (o.asked.pattern.list) rule.list = o.asked.pattern.list->name();
   rule.settings = settings_of(o.asked);

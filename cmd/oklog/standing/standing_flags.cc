@@ -78,7 +78,7 @@ result<std::string> name_of_question(const standing_flags& s) {
   std::erase_if(typed, [](const auto& p) { return p.first == "list"; });
   TRY_LET(query q, parse_query_for_name(typed));
   q.list = s.pattern.list;
-  return api::format_question(standing::without_own_audit(std::move(q)));
+  return api::format_saved_query(standing::without_own_audit(std::move(q)));
 }
 
 env::awaitable<std::string> warning_from_lines(http::client by, std::string node,
@@ -122,7 +122,7 @@ env::awaitable<result<>> require_log_formats(http::client by, std::string node) 
 env::awaitable<result<api::named_edition>> write_rule(http::client by, std::string node,
                                                       document::title of, std::string text,
                                                       document::version before) {
-  const auto q = api::parse_question(text_in(parse_json(text), "question"));
+  const auto q = api::parse_saved_query(text_in(parse_json(text), "question"));
   if (q && (q->has_search || !q->extracted.patterns().empty()) && !document::is_paused(text)) {
     CO_TRY_LET(const bool known, co_await api::knows_search(by, node));
     if (!known) {

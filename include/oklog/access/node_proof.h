@@ -25,10 +25,10 @@ inline constexpr std::string_view proof_header = "Oklog-Proof";
 // The largest allowed difference between two nodes' clocks, including the request's travel time.
 inline constexpr duration proof_age_max = std::chrono::minutes(10);
 
-class proof_keys {
+class request_signing_keys {
  public:
-  proof_keys() = default;
-  explicit proof_keys(std::vector<bytes32> cluster_keys);
+  request_signing_keys() = default;
+  explicit request_signing_keys(std::vector<bytes32> cluster_keys);
   bool empty() const { return keys_.empty(); }
   const signing_keys& signing() const { return keys_; }
 
@@ -50,18 +50,18 @@ struct proof {
 };
 
 // Returns the value of the proof header. `nonce` must be random, and `keys` must not be empty.
-std::string prove(const proof_keys& keys, const asked& what, std::string_view body, ulid sender,
-                  wall_time now, std::uint64_t nonce);
+std::string prove(const request_signing_keys& keys, const asked& what, std::string_view body,
+                  ulid sender, wall_time now, std::uint64_t nonce);
 
 // Verifies a proof header. The body is checked later, by is_body(). Fails with `timeout` if the
 // signature is valid but the clocks differ too much, and with `invalid` for any other problem.
 // Error messages never quote the header.
-result<proof> check_proof(const proof_keys& keys, std::string_view header, const asked& what,
-                          wall_time now);
+result<proof> check_proof(const request_signing_keys& keys, std::string_view header,
+                          const asked& what, wall_time now);
 bool is_body(const proof& p, std::string_view body);
 
 // Remembers which proofs have been used, to prevent replay attacks.
-class proof_memory {
+class replay_cache {
  public:
   // This many proofs use about 24 MB. At the limit, the oldest proofs are discarded first.
   static constexpr std::size_t proofs_max = 500'000;

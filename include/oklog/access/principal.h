@@ -34,7 +34,7 @@ class topic_limit {
 };
 
 // The method by which a client authenticated.
-enum class proof_kind : std::uint8_t {
+enum class auth_method : std::uint8_t {
   none,  // The node has no access file.
   token,
   certificate,  // A client certificate verified by TLS.
@@ -44,7 +44,7 @@ enum class proof_kind : std::uint8_t {
   page,         // A web UI session (see page_session.h).
   sign_on,      // A single sign-on token that lists the user's groups.
 };
-std::string_view name(proof_kind k);
+std::string_view name(auth_method k);
 
 struct principal;
 using principal_ptr = std::shared_ptr<const principal>;
@@ -56,7 +56,7 @@ struct principal {
   // topics_for().
   topic_limit topics = topic_limit::all();
   std::uint64_t bytes_per_second = 0;  // The ingest rate limit, or 0 if there is none.
-  proof_kind by = proof_kind::none;
+  auth_method by = auth_method::none;
   // A hash of the name, role, topics and credential in the client's line of the access file, or 0
   // if the client has no such line.
   std::uint64_t line = 0;
@@ -66,7 +66,7 @@ struct principal {
   std::vector<principal_ptr> grants{};
   wall_time until = wall_time::max();
 
-  bool by_token() const { return by == proof_kind::token || by == proof_kind::sign_on; }
+  bool by_token() const { return by == auth_method::token || by == auth_method::sign_on; }
   bool may(scope s) const;
   // Returns the topics allowed for `s`. A group's permission applies only to that group's topics.
   topic_limit topics_for(scope s) const;

@@ -35,7 +35,7 @@ namespace oklog::api {
 class document_service {
  public:
   virtual ~document_service() = default;
-  virtual const document::shelf& shelf() const = 0;
+  virtual const document::document_set& document_set() const = 0;
   // Returns true if this version of oklog supports documents of this kind.
   virtual bool knows(std::string_view kind) const = 0;
   // Stores `next` as the current version, with the client of `by` as its author. Fails with

@@ -31,9 +31,9 @@ inline constexpr std::uint64_t exchange_bytes_max = std::uint64_t{32} << 20;
 
 // A snapshot of the documents that have been saved to disk.
 struct written_documents {
-  explicit written_documents(document::shelf s)
+  explicit written_documents(document::document_set s)
       : all(std::move(s)), slices(all.digests()), digest(document::digest_of(slices)) {}
-  document::shelf all;
+  document::document_set all;
   document::slice_digests slices;
   hash128 digest;
 };
@@ -62,7 +62,7 @@ class document_peer_client {
   env::awaitable<result<std::optional<document::slice_digests>>> look(
       std::string api, ulid of, const written_documents& ours);
   struct some {
-    document::shelf documents;
+    document::document_set documents;
     document::slice_set slices;  // The slices that were sent in full.
   };
   env::awaitable<result<some>> fetch(std::string api, ulid of, document::slice_set slices);

@@ -21,9 +21,9 @@ inline constexpr std::uint64_t holdings_bytes_max = std::uint64_t{64} << 20;
 // `told` produces the response body. The router keeps this function for its whole lifetime.
 void add_holdings_route(http::router& routes, std::function<std::string(bool silent)> told);
 
-class holdings_client {
+class backlog_client {
  public:
-  explicit holdings_client(env::environment env);
+  explicit backlog_client(env::environment env);
   // Fetches the reports from the ingester at `api` ("host:port"). Fails with `not_found` if the
   // ingester is too old, or with `unavailable`, `timeout`, `closed`, `corruption` or `cancelled`.
   env::awaitable<result<std::string>> ask(std::string api, bool silent);

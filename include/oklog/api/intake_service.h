@@ -20,7 +20,7 @@ inline constexpr const char* loki_input = "loki";
 inline constexpr const char* otlp_input = "otlp";
 inline constexpr const char* tenant_header = "X-Scope-OrgID";
 
-struct intake_answer {
+struct push_response {
   // 200 means that every valid entry was stored with the requested durability. Any other status
   // rejects the whole request. The client should retry after 429 and 503.
   unsigned status = 200;
@@ -43,13 +43,13 @@ class intake_service {
   // limits and deduplication. Then waits up to 10 s until the lines are on disk, or as durable as
   // ?ack= and -ingest.min-ack require. `input` is a display name such as "loki". `decode` runs in
   // the thread pool.
-  virtual env::awaitable<intake_answer> take(const http::request& r, std::string input,
+  virtual env::awaitable<push_response> take(const http::request& r, std::string input,
                                              intake::decoder decode, body_release release) = 0;
 };
 
 // Calls service.take(). If the rate limit rejects the request, also sets Retry-After in `out`.
 // After a success, the body of `r` may be gone, unless `needs_body` returned true after decoding.
-env::awaitable<intake_answer> take_push(intake_service& service, const http::request& r,
+env::awaitable<push_response> take_push(intake_service& service, const http::request& r,
                                         http::responder& out, std::string input,
                                         intake::decoder decode,
                                         std::function<bool()> needs_body = {});

@@ -44,19 +44,19 @@ namespace oklog::api {
 class list_service;
 
 // One chunk of a response, which holds records, a coverage summary, or nothing (a keep-alive).
-struct records_piece {
+struct response_chunk {
   std::optional<batch> records;        // Sorted by ID, except for late lines in a stream.
   std::optional<answer_summary> said;  // Reports which data is missing so far.
   bool past_given = false;  // True once a stream has sent all stored records. Set with `said`.
 };
 
-class records_answer {
+class records_response {
  public:
-  records_answer(env::scheduler& loop, http::client_response answer)
+  records_response(env::scheduler& loop, http::client_response answer)
       : loop_(&loop), answer_(std::move(answer)) {}
   // Returns the next chunk, or nullopt after the final summary. Fails with `closed` if the response
   // is cut off, `timeout` if nothing arrives for `part_gap`, `corruption` or `cancelled`.
-  env::awaitable<result<std::optional<records_piece>>> next();
+  env::awaitable<result<std::optional<response_chunk>>> next();
 
  private:
   env::awaitable<result<std::optional<part_frame>>> next_frame();
@@ -69,8 +69,8 @@ class records_answer {
 // `node` is a base URL such as "http://localhost:7650". Both functions fail with `invalid` (with
 // the node's message), `not_found` (node too old), `busy` (429, 503), `unavailable`, `timeout` or
 // `cancelled`.
-env::awaitable<result<records_answer>> ask_records(http::client by, std::string node, query q);
-env::awaitable<result<records_answer>> follow_records(http::client by, std::string node, query q);
+env::awaitable<result<records_response>> ask_records(http::client by, std::string node, query q);
+env::awaitable<result<records_response>> follow_records(http::client by, std::string node, query q);
 
 struct hour_digest {
   std::uint64_t hour = 0;  // Counted from 1970 (see base/window.h).

@@ -24,7 +24,7 @@ namespace oklog::api {
 
 inline constexpr std::size_t saved_title_characters_max = 200;
 inline constexpr std::size_t saved_query_bytes_max = 8192;
-inline constexpr std::size_t board_panels_max = 24;
+inline constexpr std::size_t dashboard_panels_max = 24;
 
 // Validates a saved search or dashboard, or fails with `invalid`. See also document/refusals.h.
 result<> check_saved(std::string_view kind, std::string_view text);
@@ -35,7 +35,7 @@ bool may_change_saved(const access::topic_limit& topics, std::string_view text);
 
 // Sets "topics" and "all_topics" for an author with `topics`, then calls document::shelf::write().
 // Fails like write(), or with a coded `invalid` error. The text must have passed check_saved().
-result<document::edition> write_saved(document::shelf& all, const document::title& of,
+result<document::edition> write_saved(document::document_set& all, const document::title& of,
                                       document::edition next, const ulid& fresh,
                                       const access::topic_limit& topics);
 

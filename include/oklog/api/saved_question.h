@@ -21,14 +21,14 @@ result<parameters> read_question(std::string_view text);
 
 // Parses a stored query, giving it an unlimited time range and attaching `list`. Fails with
 // `invalid` if the query is malformed or sets a time, limit or order, which the caller must set.
-result<query> parse_question(std::string_view text,
-                             std::shared_ptr<const entry_list> list = nullptr);
+result<query> parse_saved_query(std::string_view text,
+                                std::shared_ptr<const entry_list> list = nullptr);
 
 // Returns the erasure list `list` without its whole-topic erasures for topics that the query cannot
 // match. Alerts need this because they store the IDs of their lines but not the topics.
 erased_ptr erased_for(std::string_view text, erased_ptr list);
 
-// The inverse of parse_question(). Writes only the parameters that determine which lines match.
-std::string format_question(const query& q);
+// The inverse of parse_saved_query(). Writes only the parameters that determine which lines match.
+std::string format_saved_query(const query& q);
 
 }  // namespace oklog::api

@@ -9,7 +9,7 @@
 namespace oklog::columns {
 
 // A piece is a part of a line that consists of constant text and the value that follows it.
-struct form_piece {
+struct form_fragment {
   static constexpr std::uint32_t no_column = UINT32_MAX;
 
   std::string_view literal;
@@ -17,7 +17,7 @@ struct form_piece {
 };
 
 struct line_forms {
-  std::vector<std::vector<form_piece>> all;
+  std::vector<std::vector<form_fragment>> all;
   std::vector<std::uint16_t> of_line;  // For each line, an index into `all`.
 };
 

@@ -13,7 +13,7 @@ namespace oklog::columns {
 
 using byte_set = std::bitset<256>;
 // Bit n is set if the input so far ends with the first n bytes of the word.
-using word_places = std::uint64_t;
+using prefix_match_bits = std::uint64_t;
 
 // The constant text on either side of a value. The text beyond it is unknown unless the line ends.
 struct value_neighbours {
@@ -25,8 +25,8 @@ struct value_neighbours {
 
 // The offsets within the word at which a match may enter or leave a value.
 struct word_crossings {
-  word_places into = 0;
-  word_places out_of = 0;
+  prefix_match_bits into = 0;
+  prefix_match_bits out_of = 0;
   bool any() const { return (into | out_of) != 0; }
 };
 
@@ -38,7 +38,7 @@ class word_overlap {
   explicit word_overlap(const word_finder& word);
 
   // Returns true if `text` completes one of the partial matches in `before`.
-  bool completes(word_places before, std::string_view text) const {
+  bool completes(prefix_match_bits before, std::string_view text) const {
     for (std::size_t i = 0; i < text.size() && before != 0; ++i) {
       before = (before & fits(text[i])) << 1;
       if ((before & end_) != 0) return true;
@@ -46,16 +46,16 @@ class word_overlap {
     return false;
   }
   // Returns the partial matches that remain after reading `text`.
-  word_places after(word_places before, std::string_view text) const {
+  prefix_match_bits after(prefix_match_bits before, std::string_view text) const {
     if (text.size() > size_) text.remove_prefix(text.size() - size_);
     for (const char c : text) before = ((before | 1) & fits(c)) << 1;
     return before & inner();
   }
 
-  word_places into(std::string_view before, bool begins_line) const {
+  prefix_match_bits into(std::string_view before, bool begins_line) const {
     return after(begins_line ? 0 : inner(), before);
   }
-  word_places out_of(std::string_view next, bool ends_line) const;
+  prefix_match_bits out_of(std::string_view next, bool ends_line) const;
   word_crossings crossings(const value_neighbours& beside) const {
     return {into(beside.before, beside.begins_line), out_of(beside.after, beside.ends_line)};
   }
@@ -71,12 +71,12 @@ class word_overlap {
                  std::size_t longest = bytes_max) const;
 
  private:
-  word_places fits(char c) const { return fits_[static_cast<unsigned char>(c)]; }
-  word_places inner() const { return end_ - 2; }
+  prefix_match_bits fits(char c) const { return fits_[static_cast<unsigned char>(c)]; }
+  prefix_match_bits inner() const { return end_ - 2; }
 
   std::size_t size_;
-  word_places end_;
-  std::array<word_places, 256> fits_{};  // For each byte, its offsets in the word.
+  prefix_match_bits end_;
+  std::array<prefix_match_bits, 256> fits_{};  // For each byte, its offsets in the word.
   std::string used_;                     // The bytes that have a nonzero entry in `fits_`.
 };
 

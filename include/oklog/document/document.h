@@ -28,9 +28,9 @@ inline constexpr std::size_t past_bytes_max = std::size_t{8} * 1024 * 1024;  // 
 // Any user with read access may write saved searches and dashboards. These have separate limits, so
 // that they cannot crowd out other kinds of documents or their history.
 inline constexpr std::string_view search_kind = "search";
-inline constexpr std::string_view board_kind = "board";
+inline constexpr std::string_view dashboard_kind = "board";
 inline bool is_saved_kind(std::string_view kind) {
-  return kind == search_kind || kind == board_kind;
+  return kind == search_kind || kind == dashboard_kind;
 }
 inline constexpr std::size_t saved_documents_max = 1000;
 inline constexpr std::size_t saved_names_max = 10'000;
@@ -80,7 +80,7 @@ using slice_digests = std::array<hash128, slices>;
 std::size_t slice_of(const title& t);
 hash128 digest_of(const slice_digests& all);
 
-class shelf {
+class document_set {
  public:
   // Returned pointers are valid until the next change.
 
@@ -101,7 +101,7 @@ class shelf {
   // with `invalid` for a bad name or size, and with `no_space` if a limit above is reached.
   result<edition> write(const title& of, edition next, const ulid& fresh, bool keeps_state = true);
   // Merges in the versions from `other`, and returns true if anything changed.
-  bool merge(const shelf& other);
+  bool merge(const document_set& other);
 
   // Returns true if old versions may have been dropped for lack of space, either here or on a node
   // built from commit d87743d, where all kinds share one limit. Nodes' histories could then differ.
@@ -110,7 +110,7 @@ class shelf {
   // Returns one hash per slice. The hashes depend only on the documents in each slice.
   slice_digests digests() const;
   hash128 digest() const { return digest_of(digests()); }
-  shelf only(const slice_set& which) const;
+  document_set only(const slice_set& which) const;
   // Returns as many slices of `which` as fit in `bytes`, but at least one non-empty slice.
   slice_set first_of(const slice_set& which, std::size_t bytes) const;
   bool empty() const { return documents_.empty(); }
@@ -118,9 +118,9 @@ class shelf {
 
   std::string to_json() const;
   // Validates the input. Fails with `corruption`, or with `invalid` if a newer version wrote it.
-  static result<shelf> parse(std::string_view json);
+  static result<document_set> parse(std::string_view json);
 
-  friend bool operator==(const shelf&, const shelf&) = default;
+  friend bool operator==(const document_set&, const document_set&) = default;
 
  private:
   result<> has_room(const title& of, const edition& next) const;

@@ -82,7 +82,7 @@ struct tls_failure {
 using tls_failure_observer = std::function<void(const tls_failure&)>;
 
 // Specifies which connections a listener accepts.
-struct tls_terms {
+struct tls_policy {
   // Called for each handshake. If it returns null, there is no certificate and TLS is rejected.
   std::function<std::shared_ptr<const tls_keys>()> keys;
   bool plain_too = true;  // If false, clients without TLS get an unencrypted error.
@@ -96,6 +96,6 @@ struct tls_terms {
 // Wraps `plain` and distinguishes TLS from plain connections by their first three bytes. The first
 // read waits for these bytes, so accept() never has to.
 std::unique_ptr<listener> tls_listener(environment env, std::unique_ptr<listener> plain,
-                                       tls_terms terms);
+                                       tls_policy terms);
 
 }  // namespace oklog::env

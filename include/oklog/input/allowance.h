@@ -11,10 +11,10 @@
 namespace oklog::input {
 
 // The allowed file locations, as patterns or as absolute directories with their subdirectories.
-using allowed_places = std::vector<std::string>;
+using allowed_paths = std::vector<std::string>;
 
 struct allowance {
-  std::optional<allowed_places> files;  // If nullopt, files may be anywhere.
+  std::optional<allowed_paths> files;  // If nullopt, files may be anywhere.
   bool journal = true;
   bool kafka = false;
   bool host = true;          // Allows CPU, memory, disk and network metrics.
@@ -36,8 +36,8 @@ std::string to_text(const allowance& a);
 
 // Returns true if the path, or every match of a pattern, is inside the allowed locations. Only
 // names are compared, so a symbolic link may still point outside.
-bool lies_within(const allowed_places& places, std::string_view path);
+bool lies_within(const allowed_paths& places, std::string_view path);
 // Returns true if the directory or its subdirectories may contain allowed paths.
-bool leads_within(const allowed_places& places, std::string_view directory);
+bool leads_within(const allowed_paths& places, std::string_view directory);
 
 }  // namespace oklog::input

@@ -47,7 +47,7 @@ struct file_rule {
   std::string multiline = {};        // See parse_multiline().
   std::uint64_t bytes_a_second = 0;  // The rate limit, or 0 for no limit.
   std::string name = {};             // The name of the rule's input. May be empty.
-  std::optional<allowed_places> within = {};  // Links that lead outside these paths are ignored.
+  std::optional<allowed_paths> within = {};   // Links that lead outside these paths are ignored.
   std::vector<std::string> pod_labels = {};   // Pod labels to add, together with `workload`.
   std::string format = {};  // A log format's name, "none", or empty to recognize the format.
   bool is_system = false;   // If true, `multiline` defaults to "auto", as it does for -system.

@@ -75,7 +75,7 @@ class line_input final : public input {
   env::awaitable<void> hand_over_held(sink* to);
   void report(const sink& to, loss::kind_code code) const;
 
-  struct held_piece {
+  struct held_chunk {
     std::string text;
     piece p;
   };
@@ -92,7 +92,7 @@ class line_input final : public input {
   env::task_group reading_;
   std::unique_ptr<line_splitter> splitter_;
   stream_number stream_ = 0;
-  std::deque<held_piece> held_;  // Lines that were read but not added because the task was stopped.
+  std::deque<held_chunk> held_;  // Lines that were read but not added because the task was stopped.
   std::string prefixed_;
   std::optional<csv_layout> csv_;
   text_end read_end_ = text_end::open;  // Describes what may follow each read.

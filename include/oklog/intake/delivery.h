@@ -38,7 +38,7 @@ inline constexpr std::uint64_t ns_per_second = 1'000'000'000;
 inline constexpr std::size_t faults_max = 100'000;
 
 // The settings that apply to all entries of a delivery. Times are in Unix milliseconds.
-struct delivery_terms {
+struct delivery_options {
   std::string topic;
   std::string sender;  // The sender's name and address, so that no two senders share a stream.
   std::vector<label> labels;  // Default labels, which a stream can override.
@@ -82,7 +82,7 @@ class delivery {
  public:
   // The hash of `body` becomes the request's key unless set_key() is called. `body` must stay valid
   // until finish() returns.
-  explicit delivery(delivery_terms terms, std::string_view body = {});
+  explicit delivery(delivery_options terms, std::string_view body = {});
 
   // Sets the sender's own ID for this request, which stays the same in a retry.
   void set_key(std::string_view key) { key_ = key; }
@@ -188,7 +188,7 @@ class delivery {
   std::vector<std::uint64_t> fine_sequences(std::optional<std::uint64_t> keyed,
                                             std::uint64_t number) const;
 
-  delivery_terms terms_;
+  delivery_options terms_;
   std::string_view body_;
   std::string key_;
   std::optional<std::vector<label>> last_labels_;  // Unset after go_on_in().

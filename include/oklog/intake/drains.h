@@ -13,7 +13,7 @@
 namespace oklog::intake {
 
 // Holds the values from a request's headers and parameters.
-struct posted_terms {
+struct post_options {
   std::string content_type;
   std::string frame_id;       // Heroku sends the same ID in a retry.
   std::vector<label> labels;  // These override the labels that the body implies.
@@ -33,7 +33,7 @@ bool is_logplex(std::string_view content_type);
 // Fails with errc::not_found if the body's format is not supported, and with errc::invalid if the
 // body is malformed or should have been sent to another route. Without `progress`, a Firehose batch
 // that needs several parts fails with errc::no_space.
-result<> decode_posted(std::string_view body, const posted_terms& terms, delivery& to,
+result<> decode_posted(std::string_view body, const post_options& terms, delivery& to,
                        firehose_progress* progress = nullptr);
 
 // Fails with a message that names the correct route if the body is an envelope that contains lines,

@@ -20,7 +20,7 @@ enum class syslog_dates : std::uint8_t {
   ignored,
 };
 
-struct syslog_terms {
+struct syslog_parse_options {
   bool logplex = false;  // Heroku's HTTPS drains omit the field for structured data.
   syslog_dates dates = syslog_dates::refined;
   std::vector<label> labels;  // These override the labels from a message.
@@ -30,7 +30,7 @@ struct syslog_terms {
 // Reads the messages of all senders of one port, and remembers their time zones.
 class syslog_reader final : public message_reader {
  public:
-  explicit syslog_reader(syslog_terms terms = {});
+  explicit syslog_reader(syslog_parse_options terms = {});
   ~syslog_reader() override;
 
   void begin(delivery& to, std::string_view peer, wall_time now) override;

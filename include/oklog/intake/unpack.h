@@ -11,13 +11,14 @@
 namespace oklog::intake {
 
 // Reserves part of a shared memory budget for one delivery. The destructor releases the memory.
-class room_share {
+class memory_reservation {
  public:
   // `all` counts the bytes in use, and is limited to `most`. Several threads may share it.
-  room_share(std::atomic<std::uint64_t>& all, std::uint64_t most) : all_(all), most_(most) {}
-  ~room_share() { all_ -= held_; }
-  room_share(const room_share&) = delete;
-  room_share& operator=(const room_share&) = delete;
+  memory_reservation(std::atomic<std::uint64_t>& all, std::uint64_t most)
+      : all_(all), most_(most) {}
+  ~memory_reservation() { all_ -= held_; }
+  memory_reservation(const memory_reservation&) = delete;
+  memory_reservation& operator=(const memory_reservation&) = delete;
 
   // Grows the reservation to `bytes` in total. Returns false if that would exceed the budget.
   bool grow_to(std::uint64_t bytes) {
@@ -48,6 +49,6 @@ std::string packing_of(std::string_view encoding, std::string_view body);
 // not_found for an unsupported format, no_space above `bytes_max`, busy if the budget in `room` is
 // exhausted, and invalid for corrupt data.
 result<std::string> unpack(std::string_view packing, std::string_view packed,
-                           std::uint64_t bytes_max, room_share* room = nullptr);
+                           std::uint64_t bytes_max, memory_reservation* room = nullptr);
 
 }  // namespace oklog::intake

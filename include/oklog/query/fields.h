@@ -148,7 +148,7 @@ struct text_field {
 
 // Lists all possible field names in a line that are shorter than `field_name_bytes_max`, including
 // the names of objects. Names may repeat.
-struct field_survey {
+struct field_name_lister {
   std::span<const text_field> own;
   std::span<const text_field> wrapped;  // From embedded lines. Only the names are valid.
   bool has_values = false;  // If true, the last entry for a name in `own` holds its value.
@@ -158,7 +158,7 @@ struct field_survey {
   std::string_view unmended = {};  // The rest of the line, starting at that object.
 };
 
-struct line_shape {
+struct masked_line {
   std::string_view text;
   line_level level = line_level::none;
 };
@@ -195,8 +195,8 @@ class field_reader {
                                             const format_choice& formats);
 
   // Lists all field names of a line while parsing it only once.
-  field_survey survey(std::string_view text);
-  field_survey survey_wrapped(const wrapped_line& wrapped);
+  field_name_lister survey(std::string_view text);
+  field_name_lister survey_wrapped(const wrapped_line& wrapped);
   // Call these two after survey(). find_surveyed() skips embedded lines and keeps the survey valid.
   // Use it for `level` only if surveyed_level() has found none, or else directly after level().
   field_values find_surveyed(std::string_view name);
@@ -204,7 +204,7 @@ class field_reader {
 
   // These use only the text and ignore labels.
   line_level level(std::string_view text);
-  line_shape shape(std::string_view text);
+  masked_line shape(std::string_view text);
   // level() returns the level written in the line, or else the implied `error` of a failed request.
   line_level stated_level(std::string_view text);
   line_level implied_level(std::string_view text);

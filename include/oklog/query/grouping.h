@@ -123,7 +123,7 @@ class group_reader {
   // Returns the encoded values of a record whose text was replaced by a stand-in.
   std::string_view read_stand_in(const record_origin& origin, std::string_view stand_in);
   // Decodes `groups` into the values of each field. These are followed by the example line when
-  // grouping by pattern, or by each field's array positions if needed (counts/array_places.h).
+  // grouping by pattern, or by each field's array positions if needed (counts/array_positions.h).
   std::span<const std::vector<std::string_view>> split(std::string_view groups);
   std::span<const std::vector<std::string_view>> values_of(const record_view& r) {
     return split(read(origin_of(r), r.text));
@@ -132,7 +132,7 @@ class group_reader {
     return split(read_stand_in(origin_of(r), r.text));
   }
   // Returns a record's pattern and level. Labels may set the level. REQUIRES: is_by_shapes().
-  line_shape read_shape(const record_origin& origin, std::string_view text);
+  masked_line read_shape(const record_origin& origin, std::string_view text);
   // Returns the level that a stream's labels set, if any. REQUIRES: is_by_shapes().
   std::optional<line_level> level_of_stream(const record_origin& origin);
 

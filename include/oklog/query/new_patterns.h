@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "oklog/query/known_shapes.h"
+#include "oklog/query/known_patterns.h"
 #include "oklog/query/query.h"
 #include "oklog/query/shape_table.h"
 
@@ -34,7 +34,7 @@ class new_patterns {
   void leave_out_bucket(const ulid& on_disks_from);
 
   // Returns the patterns that have not been found in earlier lines.
-  std::vector<shape_row> patterns() const;
+  std::vector<pattern_count_row> patterns() const;
   const ulid& since() const { return q_.from; }
   doubt doubted() const { return rows_.empty() ? doubt::none : doubt_; }
   // No matching line between this ID and since() has any of the patterns().
@@ -45,12 +45,12 @@ class new_patterns {
   void seek_rows();
   bool learn_patterns(const shape_table& earlier);
   void learn_parts(const shape_table& earlier);
-  std::vector<std::string> missing_parts(const shape_row& row) const;
+  std::vector<std::string> missing_parts(const pattern_count_row& row) const;
   std::vector<std::string> missing_parts() const;
 
   query q_;
-  std::vector<shape_row> rows_;
-  known_shapes known_;  // Holds only the patterns that are relevant to `rows_`.
+  std::vector<pattern_count_row> rows_;
+  known_patterns known_;  // Holds only the patterns that are relevant to `rows_`.
   std::vector<pattern_id> known_ids_;
   std::shared_ptr<const sought_shapes> sought_;
   std::optional<query> split_query_;  // This is set if some row is an entry of several lines.

@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "oklog/query/aggregate.h"
+#include "oklog/query/interval_cursor.h"
 #include "oklog/query/series_question.h"
-#include "oklog/query/span_cursor.h"
 #include "oklog/query/table_memory.h"
 
 namespace oklog {
@@ -68,7 +68,7 @@ class series_counts final : public aggregate {
   std::shared_ptr<const series_question> question_;
   std::shared_ptr<table_memory> memory_;
   std::unique_ptr<series_sampler> sampler_;  // Created on first use.
-  span_cursor spans_;
+  interval_cursor spans_;
   series_table table_;
   std::size_t charged_ = 0;
   unsigned uncharged_samples_ = 0;

@@ -82,7 +82,7 @@ class family_set {
   std::set<word_bits> varying_;
 };
 
-struct shape_family {
+struct merged_pattern {
   pattern_id id;
   std::string text;
   std::vector<std::size_t> members;  // Indexes into the input patterns, in ascending order.
@@ -90,7 +90,7 @@ struct shape_family {
 enum class family_kinds : std::uint8_t { all, one_word, several_words };
 // Finds the families that are each shown as one pattern. An unmerged pattern joins at most one
 // family, and the input order does not affect the result. REQUIRES: the inputs are distinct.
-std::vector<shape_family> merge_shapes(std::span<const std::string_view> shapes,
-                                       family_kinds kinds = family_kinds::all);
+std::vector<merged_pattern> merge_shapes(std::span<const std::string_view> shapes,
+                                         family_kinds kinds = family_kinds::all);
 
 }  // namespace oklog

@@ -30,7 +30,7 @@ struct service_lines {
 };
 
 // The counts for one unmerged pattern or one merged family.
-struct shape_row {
+struct pattern_count_row {
   pattern_id id;
   std::string text;
   std::uint64_t shapes = 1;  // Patterns in the row. A lower bound if merged early.
@@ -57,7 +57,7 @@ class shape_table final : public aggregate {
 
   void add_line(const counted_line& line) override;
   void add_stand_in(const counted_line& line) override;
-  void add(const line_shape& shape, const ulid& id, std::uint32_t span, std::string_view line,
+  void add(const masked_line& shape, const ulid& id, std::uint32_t span, std::string_view line,
            std::string_view service = {});
   bool accepts(batch_kind kind) const override { return kind == batch_kind::patterns; }
   void add_patterns(const pattern_batch& batch) override;
@@ -66,10 +66,10 @@ class shape_table final : public aggregate {
   bool add_cached(bytes_reader& in, std::uint32_t span) override;
   // Returns the pattern's row, which is valid until the next call. If the table is full, this
   // returns null and the caller should use add_ungrouped().
-  shape_row* row_for(std::string_view shape);
+  pattern_count_row* row_for(std::string_view shape);
   void add_ungrouped(std::uint64_t lines) { ungrouped_ += lines; }
   // The row's first count is added to the time bucket `first_span`.
-  void add_row(const shape_row& row, std::uint32_t first_span = 0);
+  void add_row(const pattern_count_row& row, std::uint32_t first_span = 0);
   // Merges similar rows into families, which gives the patterns that users see.
   void merge_families(family_kinds kinds = family_kinds::all);
 
@@ -83,21 +83,21 @@ class shape_table final : public aggregate {
   std::string to_json(const time_histogram& h, const coverage& c, const query_stats& s,
                       const count_report& report) const override;
 
-  const std::vector<shape_row>& rows() const { return rows_; }
+  const std::vector<pattern_count_row>& rows() const { return rows_; }
   std::uint64_t ungrouped() const { return ungrouped_; }
   std::size_t bytes() const override;
 
  private:
   bool add_packed(bytes_reader& in, std::uint32_t first_span, std::uint32_t spans);
-  shape_row* find_or_add(const pattern_id& id, std::string_view text);
+  pattern_count_row* find_or_add(const pattern_id& id, std::string_view text);
   std::optional<std::size_t> find(const pattern_id& id, std::string_view text) const;
   std::optional<std::size_t> find_family(std::string_view shape) const;
-  shape_row& append(const pattern_id& id, std::string_view text);
+  pattern_count_row& append(const pattern_id& id, std::string_view text);
   void reindex();
 
   std::uint32_t spans_;
   std::size_t rows_max_;
-  std::vector<shape_row> rows_;
+  std::vector<pattern_count_row> rows_;
   std::unordered_map<pattern_id, std::size_t, pattern_id_hash> index_;
   family_set families_;
   bool crowded_ = false;  // True if merging freed too few rows to be worth repeating.

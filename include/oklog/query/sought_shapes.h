@@ -28,7 +28,7 @@ class sought_shapes {
   const std::vector<pattern_id>& known() const { return known_; }
 
   // Returns true if the lines in this row may be relevant to one of the sought patterns.
-  bool concerns(const shape_row& row) const;
+  bool concerns(const pattern_count_row& row) const;
   // Returns, for each pattern, the sets of words of which a relevant line has at least one each.
   // The result is empty if some pattern has too few words for block filters to use.
   const std::vector<std::vector<word_choice>>& words() const { return words_; }

@@ -28,7 +28,7 @@ struct session_link final : ingester_link {
   std::deque<sent_block> unanswered;  // Oldest first.
   boot_time heard{};                  // The time of the last reply.
   boot_time busy_until{};             // Until this time, prefer another ingester.
-  std::uint64_t told = 0;             // The number of the last `holdings_report` sent.
+  std::uint64_t told = 0;             // The number of the last `backlog_report` sent.
   bool writers_done = false;          // True once no task writes to the session.
 };
 using session_ptr = std::shared_ptr<session_link>;

@@ -227,7 +227,7 @@ result<contents> read_contents(env::filesystem& fs, const std::string& dir) {
 
 gap_list read_restored_gaps(env::filesystem& fs, const std::string& dir) {
   const auto text = env::read_file(fs, dir + "/documents.json", manifest_file_bytes_max);
-  const auto documents = text ? document::shelf::parse(*text) : text.error();
+  const auto documents = text ? document::document_set::parse(*text) : text.error();
   return documents ? restored_gaps(*documents) : gap_list();
 }
 

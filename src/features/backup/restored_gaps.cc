@@ -15,7 +15,7 @@ document::title restored_gaps_title() {
 
 }  // namespace
 
-gap_list restored_gaps(const document::shelf& all) {
+gap_list restored_gaps(const document::document_set& all) {
   gap_list gaps;
   if (const document::edition* const found = all.find(restored_gaps_title())) {
     (void)restored_gaps_json.read(parse_json(found->text), gaps);  // Use whatever is readable.
@@ -25,7 +25,7 @@ gap_list restored_gaps(const document::shelf& all) {
   return gaps;
 }
 
-result<> record_restored_gaps(document::shelf& all, gap_list gaps, const ulid& version_id) {
+result<> record_restored_gaps(document::document_set& all, gap_list gaps, const ulid& version_id) {
   const document::edition* const current = all.find(restored_gaps_title());
   if (current == nullptr && gaps.empty()) return {};
   for (gap& g : gaps) g.cause = gap_cause::restored;

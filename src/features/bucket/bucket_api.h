@@ -47,7 +47,7 @@ struct bucket_losses {
 };
 
 // Summarizes the objects of this cluster or of a cluster that it has adopted.
-struct bucket_life {
+struct cluster_usage {
   ulid id;
   std::uint64_t objects = 0;
   std::uint64_t bytes = 0;
@@ -66,7 +66,7 @@ struct bucket_neighbour {
 struct bucket_report {
   std::string where;    // s3://BUCKET/PREFIX
   std::string problem;  // If not empty, explains why the other fields are missing or stale.
-  std::vector<bucket_life> lives;  // The first element describes this cluster.
+  std::vector<cluster_usage> lives;  // The first element describes this cluster.
   std::vector<bucket_neighbour> others;
   bucket_losses losses;
   std::vector<std::string> untold;  // Stores that have not listed the bucket since the adoption.

@@ -20,7 +20,7 @@ std::string id_record_text(const id_record& record) {
   return json_text(id_record_json.write(record));
 }
 
-std::map<ulid, id_record> id_records(const document::shelf& all) {
+std::map<ulid, id_record> id_records(const document::document_set& all) {
   std::map<ulid, id_record> records;
   for (const auto& [name, edition] : all.all(id_record_kind)) {
     const auto id = parse_ulid(name);
@@ -30,7 +30,7 @@ std::map<ulid, id_record> id_records(const document::shelf& all) {
   return records;
 }
 
-result<> delete_id_records(document::shelf& all, const ulid& version_id) {
+result<> delete_id_records(document::document_set& all, const ulid& version_id) {
   for (const auto& [id, record] : id_records(all)) {
     const document::title title = id_record_title(id);
     document::edition deletion;

@@ -21,9 +21,9 @@ struct id_record {
 
 document::title id_record_title(const ulid& cluster);
 std::string id_record_text(const id_record& record);
-std::map<ulid, id_record> id_records(const document::shelf& all);
+std::map<ulid, id_record> id_records(const document::document_set& all);
 // Deletes every record, because a restored cluster does not continue the IDs of its backup.
 // `version_id` is a fresh ID.
-result<> delete_id_records(document::shelf& all, const ulid& version_id);
+result<> delete_id_records(document::document_set& all, const ulid& version_id);
 
 }  // namespace oklog::bucket

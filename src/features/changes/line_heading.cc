@@ -7,7 +7,7 @@
 #include "oklog/base/text.h"
 #include "oklog/query/field_heads.h"
 #include "oklog/query/shape.h"
-#include "query/shapes/stack_trace.h"
+#include "query/patterns/stack_trace.h"
 
 namespace oklog::changes {
 namespace {

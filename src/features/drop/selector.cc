@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "oklog/query/batch_sieve.h"
+#include "oklog/query/batch_prefilter.h"
 #include "oklog/query/search_filter.h"
 
 namespace oklog::drop {

@@ -75,7 +75,7 @@ struct erase_confirmation {
   bool reopened = false;  // True if the end of a closed range (rule E18) was moved back to now.
 };
 
-// The values of place_receipt::state.
+// The values of location_receipt::state.
 inline constexpr std::string_view erase_gone = "gone";
 inline constexpr std::string_view erase_working = "working";  // Some files are not clean yet.
 // The node's list of erased records is out of date or missing.
@@ -85,7 +85,7 @@ inline constexpr std::string_view erase_silent = "silent";  // The node is up bu
 inline constexpr std::string_view erase_older = "older";    // The node's version cannot erase.
 
 // The progress of an erasure on one node's disk or in the bucket.
-struct place_receipt {
+struct location_receipt {
   ulid node;  // Zero for the bucket.
   std::string name;
   std::string state;
@@ -126,8 +126,8 @@ struct erase_receipt {
   std::optional<erasure_end> end;
   std::uint64_t disks = 0;
   std::uint64_t gone_from = 0;  // How many of the disks are clean.
-  std::vector<place_receipt> nodes;
-  std::optional<place_receipt> bucket;
+  std::vector<location_receipt> nodes;
+  std::optional<location_receipt> bucket;
   std::vector<ulid> other_clusters;  // Clusters in the same bucket that were not searched.
   std::vector<std::string> beyond_reach;
 };
@@ -136,8 +136,8 @@ struct erase_receipt {
 struct erasure_on_node {
   ulid id;
   std::string list;  // The digest of the node's list of erased records.
-  place_receipt disk;
-  std::optional<place_receipt> bucket;
+  location_receipt disk;
+  std::optional<location_receipt> bucket;
   std::optional<bool> has_question;  // Nullopt if the node's version does not support -once.
   bool settled = false;    // True if the node's disk is clean, except possibly for the queue.
   bool has_lists = false;  // True if the node has the -list file of a query, alert or output.

@@ -174,8 +174,8 @@ env::awaitable<result<>> forget_agent(http::client by, std::string node, std::st
   co_return result<>{};
 }
 
-env::awaitable<result<fleet::fleet_reach>> ask_reach(http::client by, std::string node,
-                                                     const fleet::proposal& change) {
+env::awaitable<result<fleet::fleet_preview>> ask_reach(http::client by, std::string node,
+                                                       const fleet::proposal& change) {
   http::client_request what;
   what.method = http::method::post;
   what.url = node + "/documents/_reach";
@@ -187,9 +187,9 @@ env::awaitable<result<fleet::fleet_reach>> ask_reach(http::client by, std::strin
   co_return fleet::parse_reach(body);
 }
 
-env::awaitable<result<agent_answer>> tell_node(http::client by, std::string node,
-                                               const fleet::agent_report& how, std::string known,
-                                               duration wait) {
+env::awaitable<result<agent_report_response>> tell_node(http::client by, std::string node,
+                                                        const fleet::agent_report& how,
+                                                        std::string known, duration wait) {
   http::client_request what;
   what.method = http::method::post;
   what.url = url_of_agent(node, how.id) + "?wait=" + format_duration(wait);

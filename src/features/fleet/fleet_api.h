@@ -76,7 +76,7 @@ result<fleet_view> parse_fleet_view(std::string_view json);
 result<seen_agent> parse_seen_agent(std::string_view json);
 
 // A node's response to an agent's report.
-struct agent_answer {
+struct agent_report_response {
   std::string node;  // The node's ID, which stays the same if two clusters merge.
   std::string cluster;
   std::vector<std::string> nodes;      // Nodes to report to: "host:port" or "https://host:port".
@@ -84,8 +84,8 @@ struct agent_answer {
   std::string digest;
   std::optional<fleet::orders> orders;  // Unset if the agent's orders are up to date.
 };
-std::string to_json(const agent_answer& a);
-result<agent_answer> parse_agent_answer(std::string_view json);
+std::string to_json(const agent_report_response& a);
+result<agent_report_response> parse_agent_answer(std::string_view json);
 
 // The agent reports that one node passes on to another. The reports are not parsed, because there
 // are many and most are never read.
@@ -119,14 +119,14 @@ class fleet_service {
   virtual ulid node() const = 0;
   // Handles an agent's report, which arrived in the request `by`. Errors: unavailable (this node is
   // starting, stopping or out of date), cancelled.
-  virtual env::awaitable<result<agent_answer>> hear(const http::request& by,
-                                                    fleet::agent_report how, std::string known,
-                                                    duration wait) = 0;
+  virtual env::awaitable<result<agent_report_response>> hear(const http::request& by,
+                                                             fleet::agent_report how,
+                                                             std::string known, duration wait) = 0;
   // Returns all agents in the cluster.
   virtual env::awaitable<fleet_view> view() = 0;
   // Calls fleet::reach_of() with the current documents and all agents in the cluster.
-  virtual env::awaitable<result<fleet::fleet_reach>> reach(fleet::proposal change,
-                                                           const std::atomic<bool>& cancelled) = 0;
+  virtual env::awaitable<result<fleet::fleet_preview>> reach(
+      fleet::proposal change, const std::atomic<bool>& cancelled) = 0;
   // Removes the agent on all nodes. Error: not_found.
   virtual env::awaitable<result<>> forget(std::string id) = 0;
   virtual heard_agents own(std::uint64_t since) const = 0;
@@ -141,14 +141,14 @@ void add_fleet_routes(http::router& routes, fleet_service& service, env::schedul
 env::awaitable<result<fleet_view>> ask_fleet(http::client by, std::string node, bool brief = true);
 env::awaitable<result<seen_agent>> ask_agent(http::client by, std::string node, std::string id);
 env::awaitable<result<>> forget_agent(http::client by, std::string node, std::string id);
-env::awaitable<result<fleet::fleet_reach>> ask_reach(http::client by, std::string node,
-                                                     const fleet::proposal& change);
+env::awaitable<result<fleet::fleet_preview>> ask_reach(http::client by, std::string node,
+                                                       const fleet::proposal& change);
 
 // Sends an agent's report. `known` is the digest of the agent's current orders, or empty. Returns
 // the errors listed above, including `unavailable` if the node is not ready.
-env::awaitable<result<agent_answer>> tell_node(http::client by, std::string node,
-                                               const fleet::agent_report& how, std::string known,
-                                               duration wait);
+env::awaitable<result<agent_report_response>> tell_node(http::client by, std::string node,
+                                                        const fleet::agent_report& how,
+                                                        std::string known, duration wait);
 
 // Calls the fleet API of other nodes. Errors: conflict (a different node is at that address),
 // not_found (an older node), unavailable, timeout, closed, corruption, cancelled.

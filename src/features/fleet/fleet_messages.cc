@@ -156,15 +156,15 @@ result<seen_agent> parse_seen_agent(std::string_view text) {
   return std::move(*a);
 }
 
-std::string to_json(const agent_answer& a) {
+std::string to_json(const agent_report_response& a) {
   std::string text = json_text(agent_answer_json.write(a));
   if (a.orders) text = with_raw_member(std::move(text), "orders", fleet::to_json(*a.orders));
   return text + "\n";
 }
 
-result<agent_answer> parse_agent_answer(std::string_view text) {
+result<agent_report_response> parse_agent_answer(std::string_view text) {
   const json j = parse_json(text);
-  agent_answer a;
+  agent_report_response a;
   (void)agent_answer_json.read(j, a);
   if (a.digest.empty()) return fail(errc::corruption, "the node sent an unexpected response");
   if (j.contains("orders")) {

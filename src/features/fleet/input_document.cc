@@ -66,9 +66,9 @@ pause_switch read_switch(object_reader& from) {
   return s;
 }
 
-reset_order read_reset(object_reader& from) {
+reset_command read_reset(object_reader& from) {
   from.only({"id", "tags", "hosts"});
-  reset_order r;
+  reset_command r;
   const auto id = parse_ulid(from.text("id", 64));
   if (!id) from.refuse("id", "expected a new ULID of 26 characters");
   if (id) r.id = *id;
@@ -77,9 +77,9 @@ reset_order read_reset(object_reader& from) {
 }
 
 // Sorts the resets by ID. If several have the same ID, keeps the first.
-void put_in_order(std::vector<reset_order>& resets) {
-  const auto by_id = [](const reset_order& a, const reset_order& b) { return a.id < b.id; };
-  const auto same_id = [](const reset_order& a, const reset_order& b) { return a.id == b.id; };
+void put_in_order(std::vector<reset_command>& resets) {
+  const auto by_id = [](const reset_command& a, const reset_command& b) { return a.id < b.id; };
+  const auto same_id = [](const reset_command& a, const reset_command& b) { return a.id == b.id; };
   std::stable_sort(resets.begin(), resets.end(), by_id);
   resets.erase(std::unique(resets.begin(), resets.end(), same_id), resets.end());
   if (resets.size() > resets_max) resets.erase(resets.begin(), resets.end() - resets_max);
@@ -162,7 +162,7 @@ std::string to_json(const input_document& d) {
     j["switched"].push_back(std::move(one));
   }
   if (d.percent != 100) j["percent"] = d.percent;
-  for (const reset_order& r : d.resets) {
+  for (const reset_command& r : d.resets) {
     ordered_json one{{"id", format(r.id)}};
     put_selection(one, r.on);
     j["resets"].push_back(std::move(one));

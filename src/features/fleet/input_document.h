@@ -29,10 +29,10 @@ inline constexpr std::string_view input_kind = "input";
 inline constexpr std::size_t resets_max = 20;  // Beyond this limit, the oldest are dropped.
 inline constexpr std::size_t switches_max = 50;
 
-struct reset_order {
+struct reset_command {
   ulid id;       // An agent performs each reset only once.
   selection on;  // If empty, all agents are selected.
-  friend bool operator==(const reset_order&, const reset_order&) = default;
+  friend bool operator==(const reset_command&, const reset_command&) = default;
 };
 
 struct pause_switch {
@@ -48,7 +48,7 @@ struct input_document {
   bool paused = false;
   std::vector<pause_switch> switched;
   unsigned percent = 100;  // 0 to 100
-  std::vector<reset_order> resets;
+  std::vector<reset_command> resets;
   friend bool operator==(const input_document&, const input_document&) = default;
 };
 

@@ -45,7 +45,7 @@ bool is_for_all(const read_version& v) {
 }
 
 // Reads the history by following the `before` links, which skips versions that lost a conflict.
-read_input read_back(const document::shelf& all, const std::string& name,
+read_input read_back(const document::document_set& all, const std::string& name,
                      const document::edition& newest) {
   read_input in;
   in.versions.push_back(read_edition(newest));
@@ -89,7 +89,7 @@ order order_for(const read_input& in, const std::string& name, const agent_facts
     o.input = mine->text->input;
   }
   o.state = paused_for(*newest.text, agent) ? wanted::paused : wanted::running;
-  for (const reset_order& r : newest.text->resets) {
+  for (const reset_command& r : newest.text->resets) {
     if (r.on.empty() || selects(r.on, agent)) o.resets.push_back(r.id);
   }
   return o;
@@ -192,7 +192,7 @@ struct order_maker::state {
   std::unordered_map<std::string, read_agent> agents;
 };
 
-order_maker::order_maker(const document::shelf& all) : state_(std::make_unique<state>()) {
+order_maker::order_maker(const document::document_set& all) : state_(std::make_unique<state>()) {
   for (const auto& [name, newest] : all.all_newest(input_kind)) {
     state_->inputs.emplace(name, read_back(all, name, *newest));
   }
@@ -234,7 +234,7 @@ orders order_maker::make(std::string_view id, std::string_view host,
   return all;
 }
 
-orders orders_for(const document::shelf& all, std::string_view id, std::string_view host,
+orders orders_for(const document::document_set& all, std::string_view id, std::string_view host,
                   std::vector<std::string> own_tags, const std::vector<std::string>& has) {
   return order_maker(all).make(id, host, std::move(own_tags), has);
 }

@@ -49,7 +49,7 @@ struct orders {
 // Parses the documents once and then computes the orders for any number of agents.
 class order_maker {
  public:
-  explicit order_maker(const document::shelf& all);
+  explicit order_maker(const document::document_set& all);
   ~order_maker();
   order_maker(order_maker&&) noexcept;
   order_maker& operator=(order_maker&&) noexcept;
@@ -64,7 +64,7 @@ class order_maker {
   std::unique_ptr<state> state_;
 };
 // Computes the orders for a single agent. See order_maker::make().
-orders orders_for(const document::shelf& all, std::string_view id, std::string_view host,
+orders orders_for(const document::document_set& all, std::string_view id, std::string_view host,
                   std::vector<std::string> own_tags, const std::vector<std::string>& has);
 
 // Merges the orders that an agent has just received (`said`) into its current orders (`known`).

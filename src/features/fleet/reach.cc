@@ -18,14 +18,14 @@ class input_change {
       : name_(std::move(name)), before_(std::move(before)), after_(std::move(after)) {
     if (!before_ || !after_) return;
     settings_differ_ = parse_json(before_->input) != parse_json(after_->input);
-    for (const reset_order& r : after_->resets) {
-      const auto known = std::ranges::find(before_->resets, r.id, &reset_order::id);
+    for (const reset_command& r : after_->resets) {
+      const auto known = std::ranges::find(before_->resets, r.id, &reset_command::id);
       if (known == before_->resets.end()) new_resets_.push_back(r.on);
     }
   }
 
   // `next` describes the agent with its proposed tags.
-  void add_to(input_reach& reach, const known_agent& agent, const agent_facts& next) const {
+  void add_to(input_preview& reach, const known_agent& agent, const agent_facts& next) const {
     if (after_ && reaches(*after_, name_, next)) {
       reach.reached.push_back(next.id);
     } else if (after_ && meant_for(*after_, next)) {
@@ -83,7 +83,7 @@ optional_input input_in(const document::edition* e) {
   return d ? optional_input(std::move(*d)) : std::nullopt;
 }
 
-std::map<std::string, optional_input> inputs_in(const document::shelf& in_force) {
+std::map<std::string, optional_input> inputs_in(const document::document_set& in_force) {
   std::map<std::string, optional_input> all;
   for (const auto& [name, e] : in_force.all(input_kind)) all.emplace(name, input_in(e));
   return all;
@@ -163,18 +163,18 @@ bool reaches(const input_document& d, std::string_view name, const agent_facts& 
   return meant_for(d, agent) && in_share(agent.id, name, d.percent);
 }
 
-result<fleet_reach> reach_of(const proposal& p, const document::shelf& in_force,
-                             const std::vector<known_agent>& agents,
-                             const std::atomic<bool>& cancelled) {
+result<fleet_preview> reach_of(const proposal& p, const document::document_set& in_force,
+                               const std::vector<known_agent>& agents,
+                               const std::atomic<bool>& cancelled) {
   const std::vector<agent_facts> next = with_proposed_tags(agents, p);
   const auto inputs = p.inputs.empty() ? inputs_in(in_force) : p.inputs;
-  fleet_reach all;
+  fleet_preview all;
   std::size_t entries = 0;
   for (const auto& [name, after] : inputs) {
     if (cancelled.load(std::memory_order_relaxed)) return fail(errc::cancelled, "stopped");
     const input_change change(name, input_in(in_force.find({std::string(input_kind), name})),
                               after);
-    input_reach& reach = all.emplace_back();
+    input_preview& reach = all.emplace_back();
     reach.name = name;
     for (std::size_t i = 0; i < agents.size(); ++i) change.add_to(reach, agents[i], next[i]);
     entries += reach.reached.size() + reach.later.size() + reach.affected.size();
@@ -216,12 +216,12 @@ result<proposal> parse_proposal(std::string_view text) {
   return p;
 }
 
-std::string to_json(const fleet_reach& all) {
+std::string to_json(const fleet_preview& all) {
   return json_text(reach_json.write(all)) + "\n";
 }
 
-result<fleet_reach> parse_reach(std::string_view text) {
-  fleet_reach all;
+result<fleet_preview> parse_reach(std::string_view text) {
+  fleet_preview all;
   if (reach_json.read(parse_json(text), all)) return all;
   return fail(errc::corruption, "the node sent an unexpected response");
 }

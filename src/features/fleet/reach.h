@@ -38,7 +38,7 @@ struct known_agent {
 // `again` means that the agent reads the input again from the beginning.
 enum class effect { begins, resumes, pauses, ends, changes, again };
 
-struct input_reach {
+struct input_preview {
   struct later_agent {
     std::string id;
     unsigned percent = 0;  // The smallest rollout percentage that includes the agent.
@@ -66,24 +66,24 @@ struct input_reach {
   std::vector<overlap> overlaps = {};  // Filled in by node/reach_overlaps.h.
 
   bool selects_nobody() const { return reached.empty() && later.empty(); }
-  friend bool operator==(const input_reach&, const input_reach&) = default;
+  friend bool operator==(const input_preview&, const input_preview&) = default;
 };
-using fleet_reach = std::vector<input_reach>;  // Sorted by name.
+using fleet_preview = std::vector<input_preview>;  // Sorted by name.
 
 // Returns true if the agent receives this version of the input `name`, even if it is paused.
 bool reaches(const input_document& d, std::string_view name, const agent_facts& agent);
 
 // Previews the proposal's effect on its inputs, or on all current inputs if it contains none. Lists
 // keep the order of `agents`. Errors: invalid (more than `reach_entries_max` entries), cancelled.
-result<fleet_reach> reach_of(const proposal& p, const document::shelf& in_force,
-                             const std::vector<known_agent>& agents,
-                             const std::atomic<bool>& cancelled);
+result<fleet_preview> reach_of(const proposal& p, const document::document_set& in_force,
+                               const std::vector<known_agent>& agents,
+                               const std::atomic<bool>& cancelled);
 
 // {"inputs":[{"name":"nginx","reached":[ID],"later":[{"id":ID,"percent":59}],
 //             "affected":[{"id":ID,"effect":"begins","state":"running"}],
 //             "overlaps":[{"path":PATH,"reader":NAME,"other":NAME,"moves":true,"agents":N}]}]}
-std::string to_json(const fleet_reach& all);
+std::string to_json(const fleet_preview& all);
 // Error: corruption.
-result<fleet_reach> parse_reach(std::string_view text);
+result<fleet_preview> parse_reach(std::string_view text);
 
 }  // namespace oklog::fleet

@@ -22,7 +22,7 @@ std::string to_json(const record& r) {
   return json_text(record_json.write(r));
 }
 
-std::optional<record> find_record(const document::shelf& all) {
+std::optional<record> find_record(const document::document_set& all) {
   const document::edition* const found = all.find(record_title());
   if (found == nullptr) return std::nullopt;
   record r;
@@ -30,7 +30,7 @@ std::optional<record> find_record(const document::shelf& all) {
   return r;
 }
 
-result<record> put_on_hold(document::shelf& all, record next, const ulid& old_cluster,
+result<record> put_on_hold(document::document_set& all, record next, const ulid& old_cluster,
                            const ulid& version_id) {
   next.old_cluster = next.old_agents_know = old_cluster;
   // The backed-up cluster may itself have been a restored cluster that was still on hold. In that

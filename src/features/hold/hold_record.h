@@ -28,11 +28,11 @@ inline document::title record_title() {
 
 std::string to_json(const record& r);
 // Returns nullopt if the cluster has no such document.
-std::optional<record> find_record(const document::shelf& all);
+std::optional<record> find_record(const document::document_set& all);
 
 // Adds a hold to the documents from a backup of `old_cluster`. `next` has the new IDs and the
 // backup's time, and `version_id` is a fresh ID. Fails if the document limits have been reached.
-result<record> put_on_hold(document::shelf& all, record next, const ulid& old_cluster,
+result<record> put_on_hold(document::document_set& all, record next, const ulid& old_cluster,
                            const ulid& version_id);
 
 }  // namespace oklog::restore_hold

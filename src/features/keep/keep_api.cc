@@ -71,7 +71,7 @@ env::awaitable<result<>> handle_keep_change(keep_service& service, const http::r
 
 env::awaitable<result<>> handle_own_keeping(keep_service& service, const http::request& r,
                                             http::responder& out) {
-  keeping_question what;
+  retention_request what;
   what.usage = r.param("usage") == "1";
   what.topic = r.param("topic").value_or("");
   if (const auto disk = r.param("disk")) {
@@ -131,7 +131,7 @@ http::client_request keep_request(const std::string& node, const keep_change& ch
 }
 
 env::awaitable<result<store_keeping>> ask_keeping(env::environment env, std::string api, ulid of,
-                                                  keeping_question what) {
+                                                  retention_request what) {
   std::vector<http::parameter> asked;
   asked.push_back({"usage", what.usage ? "1" : "0"});
   if (!what.topic.empty()) asked.push_back({"topic", what.topic});

@@ -148,7 +148,7 @@ struct store_keeping {
   std::optional<std::uint64_t> shortened_objects;  // Unset until the store has listed the bucket.
 };
 
-struct keeping_question {
+struct retention_request {
   bool usage = false;
   std::string topic;  // Empty if no particular topic is requested.
   keep_time time;     // The proposed rule. A disk period of 0 means the default.
@@ -179,7 +179,7 @@ class keep_service {
   // The returned plan shows whether the change was saved. May fail like document_service::write().
   virtual env::awaitable<result<keep_plan>> save(const http::request& by, keep_change change) = 0;
   // Fails with errc::not_found if this node has no store.
-  virtual env::awaitable<result<store_keeping>> own(keeping_question what) = 0;
+  virtual env::awaitable<result<store_keeping>> own(retention_request what) = 0;
 };
 
 // `service` must outlive the router.
@@ -192,6 +192,6 @@ http::client_request keep_request(const std::string& node, const keep_change& ch
 // address, not_found if the store is too old, or unavailable, timeout, closed, corruption or
 // cancelled.
 env::awaitable<result<store_keeping>> ask_keeping(env::environment env, std::string api, ulid of,
-                                                  keeping_question what);
+                                                  retention_request what);
 
 }  // namespace oklog::api

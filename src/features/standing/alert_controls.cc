@@ -85,7 +85,8 @@ std::optional<std::string> resumed_if_due(std::string_view text, wall_time now) 
   return json_text(rule);
 }
 
-void describe_controls(const document::shelf& all, wall_time now, api::standing_status& status) {
+void describe_controls(const document::document_set& all, wall_time now,
+                       api::standing_status& status) {
   const document::title of{status.kind, status.name};
   const document::edition* const is = all.find(of);
   if (of.kind != "alert" || is == nullptr) return;

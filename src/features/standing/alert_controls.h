@@ -38,6 +38,7 @@ std::optional<wall_time> pause_end(std::string_view text);
 std::optional<std::string> resumed_if_due(std::string_view text, wall_time now);
 
 // Adds the pause and the current mutes of an alert's document to its status.
-void describe_controls(const document::shelf& all, wall_time now, api::standing_status& status);
+void describe_controls(const document::document_set& all, wall_time now,
+                       api::standing_status& status);
 
 }  // namespace oklog::standing

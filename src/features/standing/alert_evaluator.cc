@@ -105,7 +105,7 @@ void alert_evaluator::forget_future() {
   const bool counts_up = rule_.more_than && !rule_.of_calc();
   for (auto& [about, a] : alerts_) {
     for (auto& [target, at] : a.is.notified) at = std::min(at, last_pass_);
-    span_set& held = a.is.held;
+    time_range_set& held = a.is.held;
     if (held.empty() || held.last().end <= latest + (counts_up ? terms_.over_ms : 0)) continue;
     held = {};
     if (a.is.fires()) held.add({last_pass_ - 1, last_pass_});
@@ -140,15 +140,15 @@ std::int64_t alert_evaluator::wants_from(std::int64_t now) const {
   return std::max(now - delay_ - 2 * terms_.over_ms, gap_end_);
 }
 
-void alert_evaluator::note_value(std::string_view value, time_span when) {
+void alert_evaluator::note_value(std::string_view value, time_range_ms when) {
   if (!rule_.of_silence() || rule_.by.empty() || value.empty()) return;
   const std::string name = with_replacements(cut_value(value));
   if (find_value(name) != nullptr) note_seen(name, when);
 }
 
-void alert_evaluator::note_seen(const std::string& value, time_span when) {
+void alert_evaluator::note_seen(const std::string& value, time_range_ms when) {
   const auto [at, fresh] = seen_.emplace(value, when);
-  time_span& known = at->second;
+  time_range_ms& known = at->second;
   if (fresh || when.begin < known.begin ||
       when.end / seen_noted_every > known.end / seen_noted_every) {
     newly_seen_.insert(value);
@@ -276,7 +276,7 @@ std::optional<std::int64_t> alert_evaluator::add(const alert_match& m, std::int6
   watched* w = find_value(value);
   if (w == nullptr) return too_old;
   if (m.stored && w->window.is_thinned_at(counted, terms_)) return std::nullopt;
-  span_set crowded;
+  time_range_set crowded;
   const std::size_t before = w->window.size();
   const bool fresh = w->window.add(counted, terms_, rule_.of_silence() ? nullptr : &crowded);
   ids_ += w->window.size() - before;
@@ -355,9 +355,9 @@ alert_evaluator::measure alert_evaluator::usual(std::int64_t now) const {
 }
 
 void alert_evaluator::find_silence(std::int64_t now) {
-  const hours_stretch stretch = hours_.stretch_at(now);
-  if (!stretch.open) return;
-  const std::int64_t earliest = std::max(begun_, stretch.begin + terms_.over_ms);
+  const hours_stretch index_interval = hours_.stretch_at(now);
+  if (!index_interval.open) return;
+  const std::int64_t earliest = std::max(begun_, index_interval.begin + terms_.over_ms);
   const std::int64_t to = evaluated_to_ + 1;
   for (auto& [value, w] : values_) {
     std::int64_t from = std::max({w.evaluated_to, earliest, evaluated_to_ - terms_.over_ms});
@@ -369,7 +369,7 @@ void alert_evaluator::find_silence(std::int64_t now) {
         std::find(rule_.expect.begin(), rule_.expect.end(), value) != rule_.expect.end();
     if (!expected) from = std::max(from, seen->second.begin + terms_.over_ms);
     w.evaluated_to = to;
-    span_set sparse;
+    time_range_set sparse;
     w.window.find_sparse(from, to, terms_, sparse);
     if (!sparse.empty()) alerts_["=" + value].is.held.add(sparse);
   }
@@ -472,19 +472,19 @@ void alert_evaluator::review_excess(std::int64_t now) {
 
 void alert_evaluator::review(const alert_key& about, live_alert& a, const measure& by,
                              std::int64_t now) {
-  const hours_stretch stretch = hours_.stretch_at(now);
-  if (!stretch.open || a.too_few_lines) return;
+  const hours_stretch index_interval = hours_.stretch_at(now);
+  if (!index_interval.open || a.too_few_lines) return;
   const bool ever = !a.is.held.empty();
-  const time_span last = ever ? a.is.held.last() : time_span();
+  const time_range_ms last = ever ? a.is.held.last() : time_range_ms();
   if (a.is.fires()) {
     if (ever && by.at < last.end + by.quiet) return;
     // The previous hours may have ended while no node was running the rule.
-    const bool hours_ended = std::max(fired_ms(a.is), last.end) < stretch.begin;
+    const bool hours_ended = std::max(fired_ms(a.is), last.end) < index_interval.begin;
     resolve(about, a, now, hours_ended ? reason_hours_ended : "");
     return;
   }
   if (!ever || last.end <= by.at) return;
-  if (last.end <= stretch.begin && !rule_.of_calc()) return;
+  if (last.end <= index_interval.begin && !rule_.of_calc()) return;
   if (by.lasting > 0 && std::min(last.end, by.upto) - last.begin < by.lasting) {
     note_pending(about, a);
   } else if (rule_.of_silence() && about.starts_with('=')) {
@@ -512,8 +512,8 @@ bool alert_evaluator::confirm(const std::map<std::string, std::uint64_t>& counts
 }
 
 void alert_evaluator::fire(const alert_key& about, live_alert& a, std::int64_t now) {
-  const hours_stretch stretch = hours_.stretch_at(now);
-  if (!stretch.open) return;
+  const hours_stretch index_interval = hours_.stretch_at(now);
+  if (!index_interval.open) return;
   alert_record& r = a.is;
   if (about.starts_with('=')) {
     if (values_firing_ >= alerts_firing_max) {
@@ -535,7 +535,7 @@ void alert_evaluator::fire(const alert_key& about, live_alert& a, std::int64_t n
   r.turn = r.fired = next_turn(r, now, true);
   r.notified.clear();
   // A condition that outlasts a break needs a new start time, which determines the alert's ID.
-  r.since = std::max(r.held.last().begin, stretch.begin);
+  r.since = std::max(r.held.last().begin, index_interval.begin);
   if (!r.reason.empty()) r.since = std::max(r.since, r.resolved);
   r.reason.clear();
   while (used_starts_.contains({about, r.since})) ++r.since;

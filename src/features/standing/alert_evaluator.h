@@ -62,7 +62,7 @@ class alert_evaluator final : public alert_source {
   // Returns the time from which to read stored matches to catch up after a restart or failover.
   std::int64_t wants_from(std::int64_t now) const;
   // Records that a value was seen during `when`. Only silence rules with "by" use this.
-  void note_value(std::string_view value, time_span when);
+  void note_value(std::string_view value, time_range_ms when);
 
   // If the match is too late to count, returns the timestamp that was too old. This is an earlier
   // match's timestamp if the two would have fired the alert together.
@@ -129,7 +129,7 @@ class alert_evaluator final : public alert_source {
   std::int64_t latest_time(std::int64_t now) const;
   void forget_future();
   watched* find_value(std::string_view value);
-  void note_seen(const std::string& value, time_span when);
+  void note_seen(const std::string& value, time_range_ms when);
   bool waits_for(const std::string& value) const;
   void keep_line(watched& w, const alert_match& m);
   bool is_erased(const ulid& id) const { return erased_ && erased_->meets(id, id); }
@@ -156,7 +156,7 @@ class alert_evaluator final : public alert_source {
   alert_rule rule_;
   working_hours hours_;
   duration value_lifetime_ = values_last;  // How long a silent "by" value is still expected.
-  window_terms terms_;
+  window_options terms_;
   std::int64_t delay_;
   std::vector<std::string> targets_;  // The receivers' keys in alert_record::told.
   std::int64_t begun_;                // Silence before this time is ignored.
@@ -170,7 +170,7 @@ class alert_evaluator final : public alert_source {
   std::int64_t set_back_from_ = 0;  // The time that the clock showed before it was set back.
   std::unordered_map<std::string, watched> values_;
   std::map<alert_key, live_alert, std::less<>> alerts_;
-  std::map<std::string, time_span, std::less<>> seen_;
+  std::map<std::string, time_range_ms, std::less<>> seen_;
   erased_ptr erased_;  // May be null.
   std::map<std::string, std::vector<ulid>, std::less<>> recent_;
   std::set<std::string> changed_recent_;

@@ -172,7 +172,7 @@ result<> read_controls(const json& from, alert_rule& rule) {
 }
 
 result<> check_rule(const alert_rule& rule) {
-  TRY(api::parse_question(rule.question));
+  TRY(api::parse_saved_query(rule.question));
   TRY(check_window_fits_hours(rule));
   if (rule.calc.min_lines && !rule.of_calc())
     return wrong_part("min_lines", "this option requires calc, such as percent(status>=500)");

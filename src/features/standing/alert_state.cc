@@ -11,20 +11,20 @@ namespace oklog::standing {
 namespace {
 
 // Encodes a time range as [begin, end], and a set of ranges as a list of such pairs.
-struct span_codec {
-  static ordered_json write(const time_span& span) { return {span.begin, span.end}; }
-  static bool read(const json& from, time_span& to) {
+struct time_range_codec {
+  static ordered_json write(const time_range_ms& span) { return {span.begin, span.end}; }
+  static bool read(const json& from, time_range_ms& to) {
     return from.is_array() && from.size() >= 2 && plain_value::read(from[0], to.begin) &&
            plain_value::read(from[1], to.end);
   }
-  static ordered_json write(const span_set& set) {
+  static ordered_json write(const time_range_set& set) {
     ordered_json list = ordered_json::array();
-    for (const time_span& span : set.all()) list.push_back(write(span));
+    for (const time_range_ms& span : set.all()) list.push_back(write(span));
     return list;
   }
-  static bool read(const json& from, span_set& to) {
+  static bool read(const json& from, time_range_set& to) {
     for (const json& one : from) {
-      time_span span;
+      time_range_ms span;
       if (!read(one, span)) return false;
       to.add(span);
     }
@@ -38,7 +38,7 @@ constexpr json_struct alert_record_json([](auto& f, auto& r) {
   f("count", r.count);
   f.optional("fields", r.fields);
   f("fired", r.fired);
-  f.optional("held", r.held, span_codec());
+  f.optional("held", r.held, time_range_codec());
   f.optional("line_ids", r.line_ids);
   f.optional("lines", r.lines);
   f.optional("missing", r.missing);
@@ -74,7 +74,7 @@ constexpr json_struct alert_state_json([](auto& f, auto& s) {
   f.optional("alerts", s.alerts, alert_record_json);
   f.optional("late", s.late, late_total_json);
   f.optional("recent", s.recent);
-  f.optional("seen", s.seen, span_codec());
+  f.optional("seen", s.seen, time_range_codec());
   f.optional("shape_messages", s.shape_messages, alert_record_json);
   f.optional("shapes", s.shapes, shape_memory_json);
 });

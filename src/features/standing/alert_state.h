@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "features/standing/alert_window.h"
-#include "features/standing/shape_memory.h"
+#include "features/standing/seen_pattern_set.h"
 #include "oklog/base/result.h"
 
 namespace oklog::standing {
@@ -54,7 +54,7 @@ struct alert_record : alert_samples {
   std::uint64_t count = 0;                    // The number of matches when the alert fired.
   std::vector<std::string> missing;           // The nodes that did not respond.
   std::map<std::string, std::uint64_t> told;  // The value of `turn` last sent, by receiver.
-  span_set held;                              // Recent periods in which the condition was true.
+  time_range_set held;                        // Recent periods in which the condition was true.
   std::string amount = {};                    // The last "calc" result that broke the limit.
   // For rules with reminders, when each receiver was last notified of the alert's current state.
   std::map<std::string, std::int64_t> notified = {};
@@ -93,10 +93,10 @@ struct alert_state {
   std::map<alert_key, alert_record, std::less<>> alerts;
   // When each value was first and last seen, in ms. Only rules with "by" use this, if they
   // detect silence or have "min_lines".
-  std::map<std::string, time_span, std::less<>> seen;
+  std::map<std::string, time_range_ms, std::less<>> seen;
   // Only rules for new patterns use these maps. `shapes` is keyed by a hash of the rule's settings,
   // so a changed rule learns from scratch. A message holds its patterns in `lines` and `count`.
-  std::map<std::string, shape_memory, std::less<>> shapes;
+  std::map<std::string, seen_pattern_set, std::less<>> shapes;
   std::map<alert_key, alert_record, std::less<>> shape_messages;
   // For silence rules, the IDs of each value's recent matches, in ascending order. These matches
   // still count after their records are erased (rule E16).

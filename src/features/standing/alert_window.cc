@@ -18,7 +18,7 @@ ulid first_of_ms(std::int64_t ms) {
 
 }  // namespace
 
-bool alert_window::add(const ulid& id, const window_terms& t, span_set* crowded) {
+bool alert_window::add(const ulid& id, const window_options& t, time_range_set* crowded) {
   const auto place = ids_.empty() || ids_.back() < id
                          ? ids_.end()
                          : std::lower_bound(ids_.begin(), ids_.end(), id);
@@ -36,8 +36,8 @@ bool alert_window::add(const ulid& id, const window_terms& t, span_set* crowded)
   return true;
 }
 
-void alert_window::find_sparse(std::int64_t from, std::int64_t to, const window_terms& t,
-                               span_set& sparse) const {
+void alert_window::find_sparse(std::int64_t from, std::int64_t to, const window_options& t,
+                               time_range_set& sparse) const {
   // The count is too low from when match i leaves the window until match i + decisive enters it.
   const auto enough = static_cast<std::ptrdiff_t>(t.decisive);
   const auto count = static_cast<std::ptrdiff_t>(ids_.size());
@@ -51,12 +51,12 @@ void alert_window::find_sparse(std::int64_t from, std::int64_t to, const window_
   }
 }
 
-std::uint64_t alert_window::count(std::int64_t at, const window_terms& t) const {
+std::uint64_t alert_window::count(std::int64_t at, const window_options& t) const {
   const auto begin = std::lower_bound(ids_.begin(), ids_.end(), first_of_ms(at - t.over_ms + 1));
   const auto end = std::lower_bound(begin, ids_.end(), first_of_ms(at + 1));
   auto all = static_cast<std::uint64_t>(end - begin);
   for (const gap& g : gaps_) {
-    const time_span when{ms_of(g.first), ms_of(g.last) + 1};
+    const time_range_ms when{ms_of(g.first), ms_of(g.last) + 1};
     const std::int64_t inside =
         std::min(at + 1, when.end) - std::max(at - t.over_ms + 1, when.begin);
     if (inside <= 0) continue;
@@ -67,8 +67,8 @@ std::uint64_t alert_window::count(std::int64_t at, const window_terms& t) const 
   return all;
 }
 
-bool alert_window::is_thinned_at(const ulid& id, const window_terms& t) const {
-  const auto at = std::ranges::lower_bound(gaps_, ms_of(id) / t.over_ms, {}, &gap::stretch);
+bool alert_window::is_thinned_at(const ulid& id, const window_options& t) const {
+  const auto at = std::ranges::lower_bound(gaps_, ms_of(id) / t.over_ms, {}, &gap::index_interval);
   return at != gaps_.end() && at->first <= id && id <= at->last;
 }
 
@@ -84,12 +84,13 @@ std::int64_t alert_window::newest() const {
   return ms_of(ids_.back());
 }
 
-void alert_window::leave_out(std::int64_t stretch, const ulid& first, const ulid& last,
+void alert_window::leave_out(std::int64_t index_interval, const ulid& first, const ulid& last,
                              std::size_t count) {
-  const auto at = std::lower_bound(gaps_.begin(), gaps_.end(), stretch,
-                                   [](const gap& g, std::int64_t s) { return g.stretch < s; });
-  if (at == gaps_.end() || at->stretch != stretch) {
-    gaps_.insert(at, {stretch, first, last, count});
+  const auto at =
+      std::lower_bound(gaps_.begin(), gaps_.end(), index_interval,
+                       [](const gap& g, std::int64_t s) { return g.index_interval < s; });
+  if (at == gaps_.end() || at->index_interval != index_interval) {
+    gaps_.insert(at, {index_interval, first, last, count});
     return;
   }
   at->first = std::min(at->first, first);
@@ -97,14 +98,15 @@ void alert_window::leave_out(std::int64_t stretch, const ulid& first, const ulid
   at->left_out += count;
 }
 
-void alert_window::thin(const window_terms& t) {
+void alert_window::thin(const window_options& t) {
   const auto keep = static_cast<std::ptrdiff_t>(t.decisive);
   auto into = ids_.begin();
   for (auto begin = ids_.begin(); begin != ids_.end();) {
-    const std::int64_t stretch = ms_of(*begin) / t.over_ms;
-    const auto end = std::lower_bound(begin, ids_.end(), first_of_ms((stretch + 1) * t.over_ms));
+    const std::int64_t index_interval = ms_of(*begin) / t.over_ms;
+    const auto end =
+        std::lower_bound(begin, ids_.end(), first_of_ms((index_interval + 1) * t.over_ms));
     if (end - begin > 2 * keep) {
-      leave_out(stretch, *(begin + keep), *(end - keep - 1),
+      leave_out(index_interval, *(begin + keep), *(end - keep - 1),
                 static_cast<std::size_t>(end - begin - 2 * keep));
       into = std::move(begin, begin + keep, into);
       into = std::move(end - keep, end, into);

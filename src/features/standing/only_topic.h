@@ -10,7 +10,7 @@ namespace oklog::standing {
 
 // Returns an empty string unless the saved query is limited to exactly one topic.
 inline std::string only_topic(std::string_view question) {
-  const auto q = api::parse_question(question);
+  const auto q = api::parse_saved_query(question);
   return q && q->topics.size() == 1 ? q->topics.front() : "";
 }
 

@@ -47,7 +47,7 @@ bool own_lines::contains(std::string_view text) {
 }
 
 alert_rule own_lines::excluded_from(alert_rule rule) const {
-  const auto q = api::parse_question(rule.question);
+  const auto q = api::parse_saved_query(rule.question);
   if (!q) return rule;
   const bool has_patterns = !q->match->everything() || q->where.search() != nullptr;
   const auto is_matched = [&](std::string_view message) {
@@ -58,7 +58,7 @@ alert_rule own_lines::excluded_from(alert_rule rule) const {
   }
   std::string question = "search=" + percent_encode("-/" + own_line_pattern(name_) + "/");
   if (!rule.question.empty()) question += "&" + rule.question;
-  if (api::parse_question(question)) rule.question = question;  // The query may be too complex.
+  if (api::parse_saved_query(question)) rule.question = question;  // The query may be too complex.
   return rule;
 }
 

@@ -93,7 +93,7 @@ std::string to_json(const receiver& r) {
   return json_text(j);
 }
 
-receivers receivers_in(const document::shelf& all) {
+receivers receivers_in(const document::document_set& all) {
   receivers found;
   for (const auto& [name, is] : all.all("receiver")) {
     if (auto r = parse_receiver(is->text)) found.emplace(name, std::move(*r));

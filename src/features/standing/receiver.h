@@ -28,7 +28,7 @@ using receivers = std::map<std::string, receiver>;  // Keyed by name.
 // Error: invalid. The addresses are validated by output/notify.h, not here.
 result<receiver> parse_receiver(std::string_view text);
 std::string to_json(const receiver& r);
-receivers receivers_in(const document::shelf& all);
+receivers receivers_in(const document::document_set& all);
 
 // Replaces receiver names in `rule.notify` with their addresses and adds their settings. Returns
 // true if there were any names. Returns `invalid` if one receiver's setting would also apply to

@@ -11,7 +11,7 @@ namespace {
 
 // Returns the same set of parameters for all equivalent ways of writing a query.
 result<std::set<parameters::value_type>> normalized_question(std::string_view question) {
-  TRY_LET(query q, api::parse_question(question));
+  TRY_LET(query q, api::parse_saved_query(question));
   // A team's rule always has audit=no, which has no effect if the rule names only other topics.
   if (!q.topics.empty() && std::ranges::count(q.topics, audit_topic) == 0) q.without_audit = false;
   const parameters all = to_parameters(q);

@@ -13,7 +13,7 @@ constexpr std::size_t others_max = 16;  // Limits conflicting ID ranges. Excess 
 
 // Returns true if the stream appears to be a counting stream (sent_hour.h). Hash-based numbers pass
 // only if two hashes agree in 20 bits, and cause harm only if two further hashes also agree.
-bool goes_on_counting(stream_place& at, std::uint64_t sequence) {
+bool goes_on_counting(stream_position& at, std::uint64_t sequence) {
   const std::uint64_t apart = sequence > at.last ? sequence - at.last : at.last - sequence;
   const bool crossed = (sequence >> key_shift) != (at.last >> key_shift);
   const bool counts =
@@ -186,7 +186,7 @@ bool sent_hour::looked_at(const hash128& digest) const {
   return std::find(looked_at_.begin(), looked_at_.end(), digest) != looked_at_.end();
 }
 
-std::optional<stream_place> sent_hour::place(std::uint64_t stream) const {
+std::optional<stream_position> sent_hour::place(std::uint64_t stream) const {
   const auto at = streams_.find(stream);
   if (at == streams_.end()) return std::nullopt;
   return at->second.place;
@@ -221,7 +221,7 @@ std::int64_t step(std::uint64_t from, std::uint64_t to) {
 
 using origin_numbers = std::unordered_map<std::uint64_t, std::size_t>;
 
-struct request_place {
+struct request_position {
   std::uint64_t stream = 0;
   std::uint64_t next = 0;  // sequence
 };
@@ -355,7 +355,7 @@ void sent_hour::encode_dated(std::string& to) const {
 bool sent_hour::decode_dated(bytes_reader& from) {
   const std::uint64_t rows = from.take_varint();
   std::vector<std::uint64_t> streams;
-  std::vector<request_place> requests;
+  std::vector<request_position> requests;
   std::uint64_t ms = 0;
   std::optional<ulid> last;
   for (std::uint64_t n = 0; n < rows && from.ok(); ++n) {

@@ -24,7 +24,7 @@ namespace oklog::standing {
 inline constexpr unsigned key_shift = 20;  // Higher sequence bits identify a push request.
 
 // A stream's last sequence number and its kind, which are carried over to the next hour.
-struct stream_place {
+struct stream_position {
   std::uint64_t last = 0;  // sequence
   bool seen = false;
   bool counts = false;  // True if this is known to be a counting stream.
@@ -53,7 +53,7 @@ class sent_hour {
   // Returns the number of IDs, which may be too high if streams repeat sequence numbers.
   std::uint64_t size() const { return size_; }
   std::size_t memory() const;
-  std::optional<stream_place> place(std::uint64_t stream) const;
+  std::optional<stream_position> place(std::uint64_t stream) const;
   // Calls fn(stream, place) for each counting stream.
   template <class Fn>
   void for_each_place(Fn&& fn) const {
@@ -69,7 +69,7 @@ class sent_hour {
  private:
   struct stream_ids {
     spans counted;
-    stream_place place;
+    stream_position place;
     // True if a sequence number occurred at two different times, so this is not a counting stream.
     // That happens if two streams share an ID, as when a queue's topic is recreated within an hour.
     bool repeats = false;

@@ -44,7 +44,7 @@ struct hour_slot {
 struct sent_set::state {
   std::map<std::uint64_t, hour_slot> hours;
   // The positions of counting streams in hours that are not currently decoded.
-  std::unordered_map<std::uint64_t, stream_place> places;
+  std::unordered_map<std::uint64_t, stream_position> places;
   std::uint64_t uses = 0;
   std::uint64_t last_hour = 0;
   hour_slot* last = nullptr;  // The most recently used hour, which is always decoded.
@@ -58,7 +58,7 @@ struct sent_set::state {
   }
   void close(hour_slot& slot);
   void close_some(const hour_slot& but);
-  stream_place place(std::uint64_t stream) const;
+  stream_position place(std::uint64_t stream) const;
 };
 
 void sent_set::state::close(hour_slot& slot) {
@@ -66,7 +66,7 @@ void sent_set::state::close(hour_slot& slot) {
   slot.ids = slot.open->size();
   if (places.size() > places_max) places.clear();
   slot.open->for_each_place(
-      [this](std::uint64_t stream, const stream_place& at) { places[stream] = at; });
+      [this](std::uint64_t stream, const stream_position& at) { places[stream] = at; });
   slot.open.reset();
 }
 
@@ -101,11 +101,11 @@ const sent_hour* sent_set::state::find(std::uint64_t hour) {
   return known ? &*open(hour).open : nullptr;
 }
 
-stream_place sent_set::state::place(std::uint64_t stream) const {
-  stream_place found;
+stream_position sent_set::state::place(std::uint64_t stream) const {
+  stream_position found;
   for (const auto& [hour, slot] : hours) {
     if (!slot.open) continue;
-    const std::optional<stream_place> here = slot.open->place(stream);
+    const std::optional<stream_position> here = slot.open->place(stream);
     if (here && here->counts) found = *here;
   }
   if (found.counts) return found;
@@ -184,7 +184,7 @@ std::uint64_t sent_set::size() const {
 
 std::size_t sent_set::memory() const {
   constexpr std::size_t map_node = 48;
-  std::size_t bytes = sizeof(state) + state_->places.size() * (map_node + sizeof(stream_place));
+  std::size_t bytes = sizeof(state) + state_->places.size() * (map_node + sizeof(stream_position));
   for (const auto& [hour, slot] : state_->hours) {
     bytes += map_node + sizeof(slot) + slot.bytes.capacity();
     if (slot.open) bytes += slot.open->memory();

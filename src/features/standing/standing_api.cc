@@ -99,7 +99,7 @@ env::awaitable<result<>> handle_standing(standing_service& service,
   standing_report all = co_await service.report();
   all.controls = true;
   all.shares_and_hours = true;
-  if (!team.every()) standing::keep_alerts_of(team, documents.shelf(), all);
+  if (!team.every()) standing::keep_alerts_of(team, documents.document_set(), all);
   co_return co_await out.send_json(200, to_json(all), http::json_headers::utf8_no_store);
 }
 

@@ -45,7 +45,7 @@ receivers receivers_for(const alert_rule& rule, receivers listed) {
 
 // Returns the topics that the query names or, by default, the team's topics that it can match.
 result<topic_names> topics_meant(const topic_limit& team, std::string_view question) {
-  TRY_LET(query q, api::parse_question(question));
+  TRY_LET(query q, api::parse_saved_query(question));
   q.without_audit = true;
   topic_names meant = q.topics;
   if (meant.empty()) {
@@ -73,7 +73,7 @@ result<std::string> question_within(const topic_limit& team, std::string_view qu
 }
 
 // Checks the limits on rules. An existing rule may keep its topics even if they are over the limit.
-result<> check_team_room(const document::shelf& all, const document::title& of,
+result<> check_team_room(const document::document_set& all, const document::title& of,
                          std::string_view text, std::size_t rules_max) {
   const auto rules = all.all(of.kind);
   const bool too_many = !rules.contains(of.name) && rules.size() >= rules_max - rules_max / 10;
@@ -128,7 +128,7 @@ std::optional<std::string> receiver_shown_to(const topic_limit& team, std::strin
 }
 
 // Also drops a status that describes an earlier version, if another team owned that version.
-void keep_alerts_of(const topic_limit& team, const document::shelf& all,
+void keep_alerts_of(const topic_limit& team, const document::document_set& all,
                     api::standing_report& report) {
   std::erase_if(report.standing, [&](const api::standing_status& s) {
     const document::title of{s.kind, s.name};
@@ -143,7 +143,7 @@ void keep_alerts_of(const topic_limit& team, const document::shelf& all,
   });
 }
 
-result<std::string> complete_alert(const access::principal& who, const document::shelf& all,
+result<std::string> complete_alert(const access::principal& who, const document::document_set& all,
                                    std::string_view text) {
   TRY(document::check_object(text));
   TRY_LET(alert_rule rule, parse_alert(text));
@@ -161,7 +161,7 @@ result<std::string> complete_alert(const access::principal& who, const document:
   return document::team_alert_too_long.with({{"max", std::to_string(team_alert_bytes_max)}});
 }
 
-result<> check_team_change(const topic_limit& team, const document::shelf& all,
+result<> check_team_change(const topic_limit& team, const document::document_set& all,
                            const document::title& of, const document::edition& next,
                            std::size_t rules_max) {
   const document::edition* const now = all.find(of);

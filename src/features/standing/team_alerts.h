@@ -28,17 +28,17 @@ std::optional<std::string> alert_shown_to(const access::topic_limit& team, const
 std::optional<std::string> receiver_shown_to(const access::topic_limit& team,
                                              std::string_view text);
 // Removes everything except the team's alerts from `report`.
-void keep_alerts_of(const access::topic_limit& team, const document::shelf& all,
+void keep_alerts_of(const access::topic_limit& team, const document::document_set& all,
                     api::standing_report& report);
 
 // Returns the rule as it will be saved or tested for `who`. Receiver names become addresses and,
 // unless `who` is an admin, the query is restricted to the team's topics. Error: invalid.
-result<std::string> complete_alert(const access::principal& who, const document::shelf& all,
+result<std::string> complete_alert(const access::principal& who, const document::document_set& all,
                                    std::string_view text);
 
 // Checks that the team may save `next`, which is a completed rule or a deletion. `rules_max` is the
 // cluster's limit on the number of rules. Errors: invalid, conflict.
-result<> check_team_change(const access::topic_limit& team, const document::shelf& all,
+result<> check_team_change(const access::topic_limit& team, const document::document_set& all,
                            const document::title& of, const document::edition& next,
                            std::size_t rules_max);
 

@@ -43,7 +43,7 @@ result<transfer_rule> parse_transfer(std::string_view text) {
   read.settings("settings", rule.settings);
   read.yes_or_no("paused", rule.paused);
   if (read.wrong()) return *read.wrong();
-  TRY(api::parse_question(rule.question));
+  TRY(api::parse_saved_query(rule.question));
   if (from.contains("list") && !api::is_hashed_name(rule.list)) {
     return wrong_part("list", "expected the SHA-256 hash of a list");
   }

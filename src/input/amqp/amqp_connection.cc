@@ -41,13 +41,13 @@ amqp_table_entry_t entry_named(std::string_view name, amqp_field_value_kind_t ki
   return entry;
 }
 
-struct broker_answer {
+struct broker_reply {
   int code = 0;
   std::string text;
 };
 
 // Returns the broker's reason for closing the channel or connection, such as "NOT_FOUND - ...".
-broker_answer answer_of(const amqp_method_t& method) {
+broker_reply answer_of(const amqp_method_t& method) {
   if (method.id == AMQP_CHANNEL_CLOSE_METHOD) {
     const auto* close = static_cast<const amqp_channel_close_t*>(method.decoded);
     return {close->reply_code, std::string(text_of(close->reply_text))};
@@ -146,7 +146,7 @@ result<> amqp_connection::replied(const std::string& what) {
   const amqp_rpc_reply_t reply = library_.get_rpc_reply(state_);
   if (reply.reply_type == AMQP_RESPONSE_NORMAL) return {};
   if (reply.reply_type == AMQP_RESPONSE_SERVER_EXCEPTION) {
-    const broker_answer why = answer_of(reply.reply);
+    const broker_reply why = answer_of(reply.reply);
     // If the broker closed the whole connection rather than one channel, do not close it again.
     open_ = open_ && reply.reply.id == AMQP_CHANNEL_CLOSE_METHOD;
     return fail(why.code == not_found_code ? errc::not_found : errc::invalid,

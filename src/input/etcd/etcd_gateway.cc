@@ -81,7 +81,7 @@ result<bool> read_watch_line(std::string_view line) {
 
 }  // namespace
 
-etcd_gateway::etcd_gateway(const env::environment& env, etcd_place at,
+etcd_gateway::etcd_gateway(const env::environment& env, etcd_endpoint at,
                            std::function<result<std::string>()> password)
     : env_(env),
       client_(env, patience),

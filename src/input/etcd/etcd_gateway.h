@@ -22,7 +22,7 @@ struct etcd_value {
 class etcd_gateway {
  public:
   // `password` is called for each login.
-  etcd_gateway(const env::environment& env, etcd_place at,
+  etcd_gateway(const env::environment& env, etcd_endpoint at,
                std::function<result<std::string>()> password);
 
   // Reads the key from the first etcd member that responds. Errors include the member's address.
@@ -45,7 +45,7 @@ class etcd_gateway {
 
   env::environment env_;
   http::client client_;
-  etcd_place at_;
+  etcd_endpoint at_;
   std::function<result<std::string>()> password_;
   std::size_t member_ = 0;            // The index of the current etcd member.
   std::size_t root_ = 0;              // The index of the gateway root that last worked.

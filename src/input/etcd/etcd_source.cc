@@ -19,12 +19,12 @@ namespace oklog::input {
 
 // Loads the CA certificates, which may block. Returns null if the etcd members do not use TLS.
 result<std::shared_ptr<const env::tls_keys>> read_etcd_keys(env::filesystem& fs,
-                                                            const etcd_place& at,
+                                                            const etcd_endpoint& at,
                                                             const std::string& ca);
 
 class etcd_source final : public config_source {
  public:
-  etcd_source(const env::environment& env, etcd_place at, etcd_options options,
+  etcd_source(const env::environment& env, etcd_endpoint at, etcd_options options,
               std::shared_ptr<const env::tls_keys> keys);
 
   std::string name() const override { return at_.shown(); }
@@ -44,7 +44,7 @@ class etcd_source final : public config_source {
   std::string kept_head() const;
 
   env::environment env_;
-  etcd_place at_;
+  etcd_endpoint at_;
   etcd_options options_;
   tls_caller caller_;
   etcd_gateway etcd_;
@@ -78,7 +78,7 @@ result<std::string> read_password(env::filesystem& fs, const std::string& file) 
 }  // namespace
 
 result<std::shared_ptr<const env::tls_keys>> read_etcd_keys(env::filesystem& fs,
-                                                            const etcd_place& at,
+                                                            const etcd_endpoint& at,
                                                             const std::string& ca) {
   if (!at.members.front().tls) return std::shared_ptr<const env::tls_keys>();
   env::tls_texts pem;
@@ -88,7 +88,7 @@ result<std::shared_ptr<const env::tls_keys>> read_etcd_keys(env::filesystem& fs,
   return env::read_tls_keys(pem);
 }
 
-etcd_source::etcd_source(const env::environment& env, etcd_place at, etcd_options options,
+etcd_source::etcd_source(const env::environment& env, etcd_endpoint at, etcd_options options,
                          std::shared_ptr<const env::tls_keys> keys)
     : env_(env),
       at_(std::move(at)),
@@ -283,7 +283,7 @@ env::awaitable<void> etcd_source::watch(std::uint64_t revision) {
 
 result<std::unique_ptr<config_source>> make_etcd_source(env::environment env,
                                                         etcd_options options) {
-  TRY_LET(etcd_place at, parse_etcd_url(options.url));
+  TRY_LET(etcd_endpoint at, parse_etcd_url(options.url));
   if (at.password.empty()) at.password = options.password;
   const bool has_password = !at.password.empty() || !options.password_file.empty();
   if (at.user.empty() && has_password) {

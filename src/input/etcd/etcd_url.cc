@@ -27,14 +27,14 @@ std::string decode_login(std::string_view text) {
   return unescaped ? *unescaped : std::string(text);
 }
 
-void read_login(std::string_view login, etcd_place& to) {
+void read_login(std::string_view login, etcd_endpoint& to) {
   const std::size_t colon = std::min(login.find(':'), login.size());
   to.user = decode_login(login.substr(0, colon));
   to.password = decode_login(login.substr(std::min(login.size(), colon + 1)));
 }
 
 // Hosts may also be separated by ";", as they are in LogAgent's config.
-result<> read_members(std::string_view hosts, bool tls, etcd_place& to) {
+result<> read_members(std::string_view hosts, bool tls, etcd_endpoint& to) {
   while (!hosts.empty()) {
     const std::size_t end = std::min(hosts.find_first_of(",;"), hosts.size());
     const std::string_view one = trim(hosts.substr(0, end));
@@ -57,7 +57,7 @@ bool is_etcd_url(std::string_view config) {
   return folded.starts_with(etcd_plain) || folded.starts_with(etcd_by_tls);
 }
 
-std::string etcd_place::shown() const {
+std::string etcd_endpoint::shown() const {
   std::string out(members.front().tls ? etcd_by_tls : etcd_plain);
   for (const env::address& m : members) {
     if (&m != &members.front()) out += ",";
@@ -66,13 +66,13 @@ std::string etcd_place::shown() const {
   return out + key;
 }
 
-result<etcd_place> parse_etcd_url(std::string_view url) {
+result<etcd_endpoint> parse_etcd_url(std::string_view url) {
   url = trim(url);
   if (!is_etcd_url(url)) return bad_etcd_url("the URL must begin with etcd:// or etcds://");
   const bool tls = fold_ascii(url).starts_with(etcd_by_tls);
   url.remove_prefix((tls ? etcd_by_tls : etcd_plain).size());
   const std::size_t slash = std::min(url.find('/'), url.size());
-  etcd_place out;
+  etcd_endpoint out;
   out.key = url.substr(slash);
   std::string_view hosts = url.substr(0, slash);
   const std::size_t at = hosts.rfind('@');

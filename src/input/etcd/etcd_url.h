@@ -10,7 +10,7 @@
 
 namespace oklog::input {
 
-struct etcd_place {
+struct etcd_endpoint {
   std::vector<env::address> members;  // Never empty.
   std::string user;                   // If empty, the agent does not log in.
   std::string password;
@@ -22,7 +22,7 @@ struct etcd_place {
 
 // Parses a URL such as "etcd://user:password@e1:2379,[::1]:2379/logagent/%s/collect_config". On
 // failure, the `invalid` error never contains a password.
-result<etcd_place> parse_etcd_url(std::string_view url);
+result<etcd_endpoint> parse_etcd_url(std::string_view url);
 
 // Returns an agent's key by replacing each "%s" in the pattern with `id`.
 std::string key_of(std::string_view pattern, std::string_view id);

@@ -364,7 +364,7 @@ env::awaitable<void> file_input::impl::open_waiting_files() {
   struct opening {
     std::string id;
     state_ptr state;
-    std::optional<allowed_places> within;
+    std::optional<allowed_paths> within;
     std::shared_ptr<open_file> opened;
   };
   std::vector<opening> all;
@@ -756,8 +756,8 @@ env::awaitable<bool> file_input::impl::until_surveyed() {
 
 env::awaitable<result<>> file_input::impl::reset(std::string name) {
   if (sink_ == nullptr) co_return fail(errc::busy, "the agent has not started reading yet");
-  const bool surveyed = co_await until_surveyed();
-  if (!surveyed) co_return fail(errc::cancelled, "the agent is stopping");
+  const bool scanned_file = co_await until_surveyed();
+  if (!scanned_file) co_return fail(errc::cancelled, "the agent is stopping");
   files idle;
   std::vector<std::string> ids;
   for (auto& [id, f] : table_.all()) {
@@ -856,8 +856,8 @@ env::awaitable<void> file_input::impl::look_around() {
   }
 }
 
-survey_order file_input::impl::order_survey(file_scope scope) {
-  survey_order order;
+file_scan_request file_input::impl::order_survey(file_scope scope) {
+  file_scan_request order;
   for (const active_rule& r : rules_) order.rules.push_back(r.is);
   order.own = own_;
   order.process = process_;
@@ -894,12 +894,12 @@ env::awaitable<void> file_input::impl::survey(file_scope scope) {
   reading_waits_ = is_short;
   if (is_short && reading_live_) (void)co_await read_one_.wait_for(reading_takes);
   const file_scope asked = scope;
-  const survey_order order = order_survey(std::move(scope));
+  const file_scan_request order = order_survey(std::move(scope));
   losses_.begin_scan(order.scope);
   const std::uint64_t version = rules_version_;
   const boot_time begun = env_.clock.boot();
   const boot_time told = order.scope.is_everything() ? begun : told_;
-  survey_result found;
+  file_scan_result found;
   std::set<std::string> silent;
   const auto look = [&] {
     found = survey_files(env_.fs, order, [&](const std::string& directory) {
@@ -969,8 +969,8 @@ env::awaitable<void> file_input::impl::take_directories(file_scope scope,
   if (!left.empty()) co_await env::offload(env_.loop, remove);
 }
 
-env::awaitable<void> file_input::impl::take_findings(const survey_order& order,
-                                                     survey_result found) {
+env::awaitable<void> file_input::impl::take_findings(const file_scan_request& order,
+                                                     file_scan_result found) {
   const boot_time now = env_.clock.boot();
   const file_scope& scope = order.scope;
   std::erase_if(outside_, [&](const outside_path& o) { return scope.holds(o.path); });
@@ -983,15 +983,15 @@ env::awaitable<void> file_input::impl::take_findings(const survey_order& order,
   found_all_ = !moved_;
   if (moved_) agenda_.add(scope);
   std::set<std::string> inherited;
-  for (const surveyed& s : found.files) {
-    if (s.is == surveyed::verdict::successor) inherited.insert(s.id);
+  for (const scanned_file& s : found.files) {
+    if (s.is == scanned_file::verdict::successor) inherited.insert(s.id);
   }
   doubts_.update_lookalikes(scope, found.lookalikes);
   std::set<std::string> held;
-  std::vector<surveyed> fresh = take_known(order, std::move(found.files), held);
+  std::vector<scanned_file> fresh = take_known(order, std::move(found.files), held);
   // A log is also held until its new files have been added.
   doubts_.held.insert(held.begin(), held.end());
-  for (const surveyed& s : fresh) {
+  for (const scanned_file& s : fresh) {
     if (s.source != s.file.path) doubts_.held.insert(s.source);
   }
   for (const std::string& id : found.missing) {
@@ -1022,17 +1022,17 @@ env::awaitable<void> file_input::impl::take_findings(const survey_order& order,
 
 // Applies the scan's results for known files, and returns the new files. Adds the logs whose newer
 // files must wait for another scan to `held`.
-std::vector<surveyed> file_input::impl::take_known(const survey_order& order,
-                                                   std::vector<surveyed> files,
-                                                   std::set<std::string>& held) {
-  using verdict = surveyed::verdict;
+std::vector<scanned_file> file_input::impl::take_known(const file_scan_request& order,
+                                                       std::vector<scanned_file> files,
+                                                       std::set<std::string>& held) {
+  using verdict = scanned_file::verdict;
   const std::set<std::string> read_on = read_since(order.known);
   const boot_time now = env_.clock.boot();
   const boot_time soon = now + follow_tick;
   // A new file may have been moved or copied from a known file that this scan did not cover.
   const auto origins = table_.origins_outside(files, order.known);
-  std::vector<surveyed> fresh;
-  for (surveyed& s : files) {
+  std::vector<scanned_file> fresh;
+  for (scanned_file& s : files) {
     const bool known = s.is == verdict::same || s.is == verdict::successor;
     const auto [first, last] = origins.equal_range(s.file.path);
     for (auto at = first; at != last; ++at) agenda_.add_later(at->second->path, soon);
@@ -1060,15 +1060,15 @@ std::vector<surveyed> file_input::impl::take_known(const survey_order& order,
 
 // Returns true if the scan's verdict is based on an outdated state and must wait for the next scan.
 // This can happen because the backlog is read during scans. `known` is sorted by ID.
-bool file_input::impl::outdated(const surveyed& s, const std::vector<known_file>& known) {
+bool file_input::impl::outdated(const scanned_file& s, const std::vector<known_file>& known) {
   const known_file* at = find_known(known, s.id);
   const followed_file* f = table_.find(s.id);
   if (f == nullptr || at == nullptr) return true;
-  if (s.is == surveyed::verdict::successor) return f->latest() != at->state;
+  if (s.is == scanned_file::verdict::successor) return f->latest() != at->state;
   return at->state->inode != 0 && f->state->inode != at->state->inode;  // See file_table::split().
 }
 
-bool file_input::impl::is_first(const surveyed& s) const {
+bool file_input::impl::is_first(const scanned_file& s) const {
   const file_rule& rule = rules_[s.file.rule].is;
   return std::none_of(rule.paths.begin(), rule.paths.end(), [&](const std::string& pattern) {
     return looks_.contains(pattern) &&
@@ -1076,7 +1076,7 @@ bool file_input::impl::is_first(const surveyed& s) const {
   });
 }
 
-bool file_input::impl::starts_at_end(const surveyed& s) const {
+bool file_input::impl::starts_at_end(const scanned_file& s) const {
   if (s.at_end) return true;
   const file_start start = rules_[s.file.rule].is.start;
   if (start == file_start::beginning || !is_first(s)) return false;
@@ -1085,7 +1085,7 @@ bool file_input::impl::starts_at_end(const surveyed& s) const {
 
 // Reports the files whose existing lines are skipped because of the default value of `start`.
 // `at_end` holds indexes into `fresh`.
-void file_input::impl::log_old_files(const std::vector<surveyed>& fresh,
+void file_input::impl::log_old_files(const std::vector<scanned_file>& fresh,
                                      const std::vector<std::size_t>& at_end) {
   std::vector<std::string> old;
   for (const std::size_t i : at_end) {
@@ -1106,13 +1106,13 @@ void file_input::impl::log_old_files(const std::vector<surveyed>& fresh,
 }
 
 // Starts following new files. Returns false if some of them must be scanned again.
-env::awaitable<bool> file_input::impl::take_fresh(std::vector<surveyed> fresh,
+env::awaitable<bool> file_input::impl::take_fresh(std::vector<scanned_file> fresh,
                                                   std::uint64_t begun_ms) {
   std::vector<std::optional<file_state>> ends(fresh.size());
   std::vector<std::size_t> at_end;
   std::vector<std::string> moved;
   for (std::size_t i = 0; i < fresh.size(); ++i) {
-    const bool is_new = fresh[i].is == surveyed::verdict::fresh;
+    const bool is_new = fresh[i].is == scanned_file::verdict::fresh;
     if (is_new && starts_at_end(fresh[i])) at_end.push_back(i);
   }
   const auto find_ends = [&] {
@@ -1131,8 +1131,8 @@ env::awaitable<bool> file_input::impl::take_fresh(std::vector<surveyed> fresh,
   for (std::size_t i = 0; i < fresh.size(); ++i) {
     if (fresh[i].at_end && !ends[i]) continue;
     // Save a rotated file at once, because the proof that it belongs to its log does not last.
-    const bool noted =
-        ends[i] || fresh[i].is == surveyed::verdict::copy || fresh[i].file.pattern == no_pattern;
+    const bool noted = ends[i] || fresh[i].is == scanned_file::verdict::copy ||
+                       fresh[i].file.pattern == no_pattern;
     const followed_file& f = add_fresh(fresh[i], std::move(ends[i]));
     if (noted) notes.push_back({f.id, to_text(*f.state)});
   }
@@ -1163,8 +1163,9 @@ env::awaitable<void> file_input::impl::note_looks(std::uint64_t until_ms) {
   for (position& at : notes) co_await note(std::move(at));
 }
 
-followed_file& file_input::impl::add_fresh(const surveyed& s, std::optional<file_state> at_end) {
-  const bool is_copy = s.is == surveyed::verdict::copy;
+followed_file& file_input::impl::add_fresh(const scanned_file& s,
+                                           std::optional<file_state> at_end) {
+  const bool is_copy = s.is == scanned_file::verdict::copy;
   file_state state = is_copy ? *s.state : std::move(at_end).value_or(file_state());
   state.place = s.file.place;
   if (!is_copy) state.source = s.source;

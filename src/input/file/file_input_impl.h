@@ -85,23 +85,25 @@ class file_input::impl {
   void take_changes();
   env::awaitable<void> look_around();
   env::awaitable<void> survey(file_scope scope);
-  survey_order order_survey(file_scope scope);
+  file_scan_request order_survey(file_scope scope);
   std::set<std::string> read_since(const std::vector<known_file>& known) const;
   env::awaitable<void> take_directories(file_scope scope, std::vector<std::string> found,
                                         std::set<std::string> silent);
-  env::awaitable<void> take_findings(const survey_order& order, survey_result found);
-  std::vector<surveyed> take_known(const survey_order& order, std::vector<surveyed> files,
-                                   std::set<std::string>& held);
+  env::awaitable<void> take_findings(const file_scan_request& order, file_scan_result found);
+  std::vector<scanned_file> take_known(const file_scan_request& order,
+                                       std::vector<scanned_file> files,
+                                       std::set<std::string>& held);
   void note_useless(const file_scope& asked);
   void look_again_at(followed_file& f);
-  env::awaitable<bool> take_fresh(std::vector<surveyed> fresh, std::uint64_t begun_ms);
+  env::awaitable<bool> take_fresh(std::vector<scanned_file> fresh, std::uint64_t begun_ms);
   env::awaitable<void> note_looks(std::uint64_t until_ms);
-  followed_file& add_fresh(const surveyed& s, std::optional<file_state> at_end);
+  followed_file& add_fresh(const scanned_file& s, std::optional<file_state> at_end);
   env::awaitable<void> note(position at);
-  bool outdated(const surveyed& s, const std::vector<known_file>& known);
-  bool is_first(const surveyed& s) const;
-  bool starts_at_end(const surveyed& s) const;
-  void log_old_files(const std::vector<surveyed>& fresh, const std::vector<std::size_t>& at_end);
+  bool outdated(const scanned_file& s, const std::vector<known_file>& known);
+  bool is_first(const scanned_file& s) const;
+  bool starts_at_end(const scanned_file& s) const;
+  void log_old_files(const std::vector<scanned_file>& fresh,
+                     const std::vector<std::size_t>& at_end);
 
   boot_time all_seen(boot_time told) const;
   void look_at_clocks();

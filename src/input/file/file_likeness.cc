@@ -38,7 +38,7 @@ bool head_fits(file_text& text, const file_state& known) {
 
 bool is_intact(file_text& text, const file_state& known) {
   if (known.notes.empty()) return compare_text(text, known).is == text_likeness::degree::whole;
-  const file_note& last = known.notes.back();
+  const file_checkpoint& last = known.notes.back();
   std::string buffer;
   const auto before = text.load(last.offset - last.before.bytes, last.before.bytes, buffer);
   return !before || last.before.fits(*before);

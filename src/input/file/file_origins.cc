@@ -84,12 +84,12 @@ env::awaitable<void> file_origins::run(sink& to) {
 }
 
 env::awaitable<void> file_origins::answer_questions() {
-  std::vector<docker_question> all = std::exchange(questions_, {});
+  std::vector<docker_lookup> all = std::exchange(questions_, {});
   const auto read = [&] {
-    for (docker_question& q : all) q.answer = read_docker_names(env_.fs, q.log);
+    for (docker_lookup& q : all) q.answer = read_docker_names(env_.fs, q.log);
   };
   co_await env::offload(env_.loop, read);
-  for (docker_question& q : all) {
+  for (docker_lookup& q : all) {
     file_origin& o = *q.of;
     const bool found = q.answer.trouble.empty();
     if (!found && !o.docker) {

@@ -52,7 +52,7 @@ class file_origins {
   static origin of(const followed_file& f, const file_rule& rule, std::uint8_t stream);
 
  private:
-  struct docker_question {
+  struct docker_lookup {
     std::string log;
     std::shared_ptr<file_origin> of;
     docker_names answer = {};
@@ -67,7 +67,7 @@ class file_origins {
   std::function<void()> learned_;
   env::event asked_;
   std::optional<std::string> needs_pods_;  // The name of an input that needs pod labels.
-  std::vector<docker_question> questions_;
+  std::vector<docker_lookup> questions_;
 };
 
 }  // namespace oklog::input

@@ -268,7 +268,7 @@ class reader {
     return head && state_.head.fits(*head);
   }
 
-  bool before_fits(const file_note& n) {
+  bool before_fits(const file_checkpoint& n) {
     const auto before =
         out_.opened->text->load(n.offset - n.before.bytes, n.before.bytes, out_.buffer);
     return before && n.before.fits(*before);
@@ -282,7 +282,7 @@ class reader {
     const std::uint64_t since =
         state_.notes.back().ms - std::min(state_.notes.back().ms, final_minute_ms);
     while (!state_.notes.empty() && state_.notes.back().ms >= since) {
-      const file_note& last = state_.notes.back();
+      const file_checkpoint& last = state_.notes.back();
       if (last.offset > 0 && last.offset <= out_.facts.bytes && before_fits(last)) {
         went_back_ = true;
         state_.offset = last.offset;
@@ -460,10 +460,10 @@ class reader {
   // Version 0.6.0 and earlier could move the position to the end of the reserved space. This moves
   // it back to where the text ended, so that the lines that were written there are read.
   result<> undo_skip_of_reserved_space() {
-    std::vector<file_note>& notes = state_.notes;
+    std::vector<file_checkpoint>& notes = state_.notes;
     if (notes.back().before != hash_of(std::string(known_bytes, '\0'))) return {};
     if (notes.size() > 1) {
-      const file_note& previous = notes[notes.size() - 2];
+      const file_checkpoint& previous = notes[notes.size() - 2];
       if (state_.offset - previous.offset >= line_bytes_max || !before_fits(previous)) return {};
       // After a short text, the saved head includes reserved space that may have been filled since.
       if (previous.offset > known_bytes && !head_fits()) return {};
@@ -643,7 +643,7 @@ class reader {
   result<> check_again() {
     if (out_.parts.empty() || out_.opened->text->packed()) return {};
     if (order_.state->offset == 0 || order_.state->notes.empty() || went_back_) return {};
-    const file_note& n = order_.state->notes.back();
+    const file_checkpoint& n = order_.state->notes.back();
     std::string buffer;
     TRY_LET(const std::string_view before,
             out_.opened->text->load(n.offset - n.before.bytes, n.before.bytes, buffer));
@@ -684,7 +684,7 @@ bool has_timestamps_of(file_text& text, const file_state& known) {
 }  // namespace
 
 std::shared_ptr<open_file> open_known(env::filesystem& fs,
-                                      const std::optional<allowed_places>& within,
+                                      const std::optional<allowed_paths>& within,
                                       const file_state& known) {
   auto file = open_place(fs, within, known.place);
   if (!file) return nullptr;
@@ -714,7 +714,7 @@ text_likeness compare_text(file_text& text, const file_state& known) {
   const bool short_head = head->size() < known.head.bytes;
   if (short_head ? known.offset == 0 : !known.head.fits(*head)) return {};
   bool fits = !short_head && known.head.bytes == known_bytes;
-  for (const file_note& n : known.notes) {
+  for (const file_checkpoint& n : known.notes) {
     if (n.offset == 0) continue;
     const auto before = text.load(n.offset - n.before.bytes, n.before.bytes, buffer);
     if (!before || before->size() < n.before.bytes) {
@@ -780,7 +780,7 @@ date_text::order date_order_in(env::filesystem& fs, const std::string& path,
   return found ? found->order : date_text::order::unsaid;
 }
 
-result<file_state> state_at_end(env::filesystem& fs, const std::optional<allowed_places>& within,
+result<file_state> state_at_end(env::filesystem& fs, const std::optional<allowed_paths>& within,
                                 const std::string& place) {
   TRY_LET(std::shared_ptr<env::file> file, open_place(fs, within, place));
   TRY_LET(const env::file_facts facts, file->facts());

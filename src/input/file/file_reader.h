@@ -24,7 +24,7 @@ struct open_file {
 
 struct read_order {
   state_ptr state;
-  std::optional<allowed_places> within = {};  // If set, the file must be in these locations.
+  std::optional<allowed_paths> within = {};   // If set, the file must be in these locations.
   std::shared_ptr<open_file> opened;          // If null, state->place is opened.
   std::shared_ptr<const record_starts> starts;
   format_setting formats = {};
@@ -100,7 +100,7 @@ struct file_reading {
 // Opens a known file without reading it. Returns null if that fails, or if another file has taken
 // its place. May block.
 std::shared_ptr<open_file> open_known(env::filesystem& fs,
-                                      const std::optional<allowed_places>& within,
+                                      const std::optional<allowed_paths>& within,
                                       const file_state& known);
 
 // May block, and reuses `buffer`. `order.zones` may be null only if `order.zone` is empty.
@@ -124,7 +124,7 @@ struct file_opening {
 file_opening opening_of(file_text& text, wall_time written);
 
 // Returns a state that skips the file's existing text. May block.
-result<file_state> state_at_end(env::filesystem& fs, const std::optional<allowed_places>& within,
+result<file_state> state_at_end(env::filesystem& fs, const std::optional<allowed_paths>& within,
                                 const std::string& place);
 // Returns a state that skips the first `end` bytes of a copy of a known file.
 result<file_state> state_of_copy(file_text& text, const file_state& known, std::uint64_t end,

@@ -28,9 +28,9 @@ bool has_level_word(std::string_view line) {
 enum class header { unknown, none, leading_level, inner_level, inner_time, leading_time };
 
 // Implements the heuristics of `multiline: auto`. Earlier lines affect how a line is classified.
-class usual_signs {
+class multiline_heuristics {
  public:
-  usual_signs(std::string_view lines, std::vector<std::uint32_t>& starts)
+  multiline_heuristics(std::string_view lines, std::vector<std::uint32_t>& starts)
       : lines_(lines), starts_(starts), first_(starts.size()), closed_(first_) {}
 
   void take(std::string_view line) {
@@ -492,7 +492,7 @@ std::size_t record_starts::find(std::string_view lines, std::vector<std::uint32_
                    [](const line_hit& hit) { return hit.begin; });
     return lines.size();
   }
-  line_signs::usual_signs signs(lines, starts);
+  line_signs::multiline_heuristics signs(lines, starts);
   for (std::size_t at = 0; at < lines.size();) {
     const std::size_t feed = std::min(lines.find('\n', at), lines.size());
     signs.take(lines.substr(at, feed - at));

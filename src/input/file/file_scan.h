@@ -46,13 +46,13 @@ namespace oklog::input {
 
 class file_scan {
  public:
-  file_scan(env::filesystem& fs, const survey_order& order, const directory_watch& watch)
+  file_scan(env::filesystem& fs, const file_scan_request& order, const directory_watch& watch)
       : fs_(fs), order_(order), watch_(watch), names_(fs, order.scope) {}
 
-  survey_result run();
+  file_scan_result run();
 
  private:
-  using verdict = surveyed::verdict;
+  using verdict = scanned_file::verdict;
   using inode_key = std::pair<std::uint64_t, std::uint64_t>;
   using numbers = std::vector<std::size_t>;  // Indexes into order_.known.
   using names_by_log = std::multimap<std::string, std::string>;
@@ -66,7 +66,7 @@ class file_scan {
 
   // The result of comparing a file with one known file.
   struct match {
-    surveyed result;
+    scanned_file result;
     std::size_t number = 0;
     bool partial = false;  // True if the file may replace the known one, but ends too early.
   };
@@ -116,16 +116,17 @@ class file_scan {
   std::optional<match> best_match(const found_file& f);
   void take_match(found_file f, match found);
   std::optional<match> compare(const found_file& f, std::size_t number);
-  std::optional<surveyed> compare_with_present(const found_file& f, file_text& text,
-                                               std::size_t number);
+  std::optional<scanned_file> compare_with_present(const found_file& f, file_text& text,
+                                                   std::size_t number);
   std::optional<std::uint64_t> size_if_prefix(const found_file& f, file_text& text,
                                               const std::string& place);
   bool is_separate_log(const found_file& f);
-  surveyed copy_of(const found_file& f, file_text& text, const known_file& k, std::uint64_t end);
-  surveyed successor_of(const found_file& f, file_text& text, const known_file& k, bool whole);
+  scanned_file copy_of(const found_file& f, file_text& text, const known_file& k,
+                       std::uint64_t end);
+  scanned_file successor_of(const found_file& f, file_text& text, const known_file& k, bool whole);
   void judge_unknown(found_file f);
   bool copies_another(const found_file& f);
-  bool is_wanted(const found_file& f, const live_file& live, surveyed& fresh);
+  bool is_wanted(const found_file& f, const live_file& live, scanned_file& fresh);
   bool predates_agent(const found_file& f, const live_file& live) const;
   copy_evidence evidence_for(const found_file& f, const live_file& live);
   std::string source_of(const found_file& f);
@@ -138,15 +139,15 @@ class file_scan {
   bool unchanged_for(const found_file& f, duration time) const;
 
   // The end of the scan.
-  void read_opening(surveyed& s);
+  void read_opening(scanned_file& s);
   void watch_archive_folders();
   void keep_earlier_findings();
 
   env::filesystem& fs_;
-  const survey_order& order_;
+  const file_scan_request& order_;
   const directory_watch& watch_;
   scoped_listing names_;
-  survey_result out_;
+  file_scan_result out_;
   std::vector<found_file> others_;  // The files for step 4.
 
   std::multimap<std::string, std::size_t> by_name_;  // By path, source and unrotated name.

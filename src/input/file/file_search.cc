@@ -364,7 +364,7 @@ class walk {
 }  // namespace
 
 result<std::unique_ptr<env::file>> open_place(env::filesystem& fs,
-                                              const std::optional<allowed_places>& within,
+                                              const std::optional<allowed_paths>& within,
                                               const std::string& place) {
   if (!within) return fs.open_given(place);
   if (!lies_within(*within, place)) {

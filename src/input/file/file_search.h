@@ -67,7 +67,7 @@ file_search search_files(env::filesystem& fs, const std::vector<file_rule>& rule
 
 // Opens a file. If `within` is set, fails unless the file is inside those locations.
 result<std::unique_ptr<env::file>> open_place(env::filesystem& fs,
-                                              const std::optional<allowed_places>& within,
+                                              const std::optional<allowed_paths>& within,
                                               const std::string& place);
 
 // Returns true if the pattern matches the path. A pattern without "/" is matched against the last

@@ -57,8 +57,8 @@ class state_reader {
 
 // Version 0.6.0 rejects a state with further fields, but ignores a checkpoint at offset 0 that is
 // followed by another. Such checkpoints therefore hold the log formats.
-std::vector<file_note> notes_with_formats(const file_state& s) {
-  std::vector<file_note> notes;
+std::vector<file_checkpoint> notes_with_formats(const file_state& s) {
+  std::vector<file_checkpoint> notes;
   for (std::uint32_t i = 0; i < s.log_formats.size() && !s.notes.empty(); ++i) {
     const saved_format& saved = s.log_formats[i].saved();
     if (saved != saved_format()) notes.push_back({0, {i + 1, saved.name_hash}, saved.searched});
@@ -79,7 +79,7 @@ text_hash hash_of(std::string_view text) {
 
 void file_state::note(std::string_view before, std::uint64_t ms) {
   const std::string_view end = before.substr(before.size() - std::min(before.size(), known_bytes));
-  std::erase_if(notes, [&](const file_note& n) { return n.offset >= offset; });
+  std::erase_if(notes, [&](const file_checkpoint& n) { return n.offset >= offset; });
   notes.push_back({offset, hash_of(end), ms});
   // Thin out the older checkpoints to one every few seconds.
   while (notes.size() > latest_notes) {
@@ -111,9 +111,9 @@ std::string to_text(const file_state& s) {
   put_number(out, s.dates.last);
   put_number(out, s.head.bytes);
   put_number(out, s.head.hash);
-  const std::vector<file_note> notes = notes_with_formats(s);
+  const std::vector<file_checkpoint> notes = notes_with_formats(s);
   put_number(out, notes.size());
-  for (const file_note& n : notes) {
+  for (const file_checkpoint& n : notes) {
     for (const std::uint64_t part :
          {n.offset, std::uint64_t{n.before.bytes}, n.before.hash, n.ms}) {
       put_number(out, part);
@@ -152,7 +152,7 @@ result<file_state> parse_file_state(std::string_view text) {
   std::size_t notes = 0;
   in.read(notes);
   for (std::size_t i = 0; i < notes && in.ok(); ++i) {
-    file_note n;
+    file_checkpoint n;
     in.read(n.offset);
     in.read_hash(n.before);
     in.read(n.ms);

@@ -27,11 +27,11 @@ struct text_hash {
 text_hash hash_of(std::string_view text);
 
 // A checkpoint, which consists of an offset and a hash of the text before it.
-struct file_note {
+struct file_checkpoint {
   std::uint64_t offset = 0;
   text_hash before;
   std::uint64_t ms = 0;  // When the checkpoint was made, in Unix ms.
-  friend bool operator==(const file_note&, const file_note&) = default;
+  friend bool operator==(const file_checkpoint&, const file_checkpoint&) = default;
 };
 
 // The encoding or container format of a file's lines.
@@ -64,7 +64,7 @@ struct file_state {
   file_format format = file_format::unknown;
 
   text_hash head;  // May also be set for a file that was found but has not been read yet.
-  std::vector<file_note> notes;  // In ascending order. The last checkpoint is at `offset`.
+  std::vector<file_checkpoint> notes;  // In ascending order. The last checkpoint is at `offset`.
 
   taken_start taken{};  // Kept until the next file has its own saved position.
 

@@ -29,7 +29,7 @@ bool extends_name(const std::string& path, const std::string& known) {
   return std::ranges::count(live, known) > 0 || unpacked_name(path) == unpacked_name(known);
 }
 
-survey_result file_scan::run() {
+file_scan_result file_scan::run() {
   file_search found =
       search_files(fs_, order_.rules, order_.own, order_.process, order_.scope, watch_);
   out_.outside = std::move(found.outside);
@@ -59,7 +59,7 @@ survey_result file_scan::run() {
   find_unseen();
   find_archived();
   judge();
-  for (surveyed& s : out_.files) read_opening(s);
+  for (scanned_file& s : out_.files) read_opening(s);
   watch_archive_folders();
   keep_earlier_findings();
   for (std::size_t i = 0; i < order_.known.size(); ++i) {
@@ -126,7 +126,7 @@ void file_scan::take_same(found_file f, std::size_t number) {
   const bool is_live = f.path == k.state->source;
   const bool may_wait = !k.state->has_text() && files_of(k.state->source).size() > 1;
   if (unread && (may_wait || (!is_live && !k.has_opening))) unopened_.insert(k.id);
-  surveyed& s = out_.files.emplace_back();
+  scanned_file& s = out_.files.emplace_back();
   s.is = verdict::same;
   s.file = std::move(f);
   s.id = k.id;
@@ -395,7 +395,7 @@ pattern_look file_scan::look_at(const live_file& live) const {
 
 // Reads a file's first lines, which determine its order among the files of its log, and identify it
 // while it waits for them.
-void file_scan::read_opening(surveyed& s) {
+void file_scan::read_opening(scanned_file& s) {
   const bool may_wait = s.source != s.file.path || !files_of(s.source).empty();
   const bool fresh = s.is == verdict::fresh && !s.at_end && may_wait;
   const bool known = s.is == verdict::same && unopened_.contains(s.id);
@@ -407,7 +407,7 @@ void file_scan::read_opening(surveyed& s) {
 // A program may keep writing to a file that was moved to a folder that no pattern covers.
 void file_scan::watch_archive_folders() {
   std::set<std::string> all(out_.directories.begin(), out_.directories.end());
-  for (const surveyed& s : out_.files) {
+  for (const scanned_file& s : out_.files) {
     if (s.file.pattern != no_pattern || read_log_name(s.file.place).packed) continue;
     const std::string folder = directory_of(s.file.place);
     if (all.insert(folder).second && watch_) watch_(folder);
@@ -425,7 +425,7 @@ void file_scan::keep_earlier_findings() {
   }
   for (const auto& [path, skipped] : order_.skipped.all()) {
     if (!skipped.is_copy || !order_.scope.holds(path) || !facts_of(path)) continue;
-    const auto is_read = [&at = path](const surveyed& s) { return s.file.path == at; };
+    const auto is_read = [&at = path](const scanned_file& s) { return s.file.path == at; };
     if (std::ranges::none_of(out_.files, is_read)) out_.skipped.add(path, skipped);
   }
 }
@@ -452,8 +452,8 @@ bool has_rotated_name(const file_state& state) {
   return name.set != state.place || name.in_dated_folder;
 }
 
-survey_result survey_files(env::filesystem& fs, const survey_order& order,
-                           const directory_watch& watch) {
+file_scan_result survey_files(env::filesystem& fs, const file_scan_request& order,
+                              const directory_watch& watch) {
   return file_scan(fs, order, watch).run();
 }
 

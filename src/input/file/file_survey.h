@@ -52,7 +52,7 @@ struct pattern_look {
 };
 pattern_look parse_look(std::string_view noted, std::uint64_t now);
 
-struct survey_order {
+struct file_scan_request {
   std::vector<file_rule> rules;
   std::vector<std::string> own;
   own_process process;
@@ -68,7 +68,7 @@ struct survey_order {
   bool thorough = true;
 };
 
-struct surveyed {
+struct scanned_file {
   enum class verdict {
     same,       // The file is the known file `id`.
     successor,  // The file has the text of the missing file `id`. Reading resumes at `state`.
@@ -89,8 +89,8 @@ struct surveyed {
   std::vector<std::string> stray_keys;
 };
 
-struct survey_result {
-  std::vector<surveyed> files;
+struct file_scan_result {
+  std::vector<scanned_file> files;
   std::vector<std::string> missing;  // The IDs of known files that were not found.
   std::vector<outside_path> outside;
   std::set<pattern_number> used;  // The patterns that matched a file.
@@ -102,7 +102,7 @@ struct survey_result {
 };
 
 // Scans the files, which may block. See search_files() for the meaning of `watch`.
-survey_result survey_files(env::filesystem& fs, const survey_order& order,
-                           const directory_watch& watch = {});
+file_scan_result survey_files(env::filesystem& fs, const file_scan_request& order,
+                              const directory_watch& watch = {});
 
 }  // namespace oklog::input

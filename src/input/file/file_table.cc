@@ -301,14 +301,14 @@ bool file_table::add_named(const std::string& live, const std::string& path, fil
 }
 
 std::multimap<std::string, const followed_file*> file_table::origins_outside(
-    const std::vector<surveyed>& found, const std::vector<known_file>& known) const {
+    const std::vector<scanned_file>& found, const std::vector<known_file>& known) const {
   std::multimap<std::string, const followed_file*> out;
-  const auto add = [&](const surveyed& s, const followed_file& f) {
+  const auto add = [&](const scanned_file& s, const followed_file& f) {
     if (find_known(known, f.id) == nullptr) out.emplace(s.file.path, &f);
   };
-  std::multimap<std::string, const surveyed*> strays;
-  for (const surveyed& s : found) {
-    if (s.is == surveyed::verdict::same || s.is == surveyed::verdict::successor) continue;
+  std::multimap<std::string, const scanned_file*> strays;
+  for (const scanned_file& s : found) {
+    if (s.is == scanned_file::verdict::same || s.is == scanned_file::verdict::successor) continue;
     const auto inode = inodes_.find({s.file.facts.device, s.file.facts.inode});
     if (inode != inodes_.end()) {
       for (const followed_file* f : inode->second) add(s, *f);
@@ -458,7 +458,7 @@ followed_file& file_table::add(std::string id, file_state state, const found_fil
   return f;
 }
 
-void file_table::take(const surveyed& found, boot_time now, bool first) {
+void file_table::take(const scanned_file& found, boot_time now, bool first) {
   followed_file* f = find(found.id);
   if (f == nullptr) return;
   if (found.opening && found.file.path != f->state->source) {
@@ -471,7 +471,7 @@ void file_table::take(const surveyed& found, boot_time now, bool first) {
     if (std::exchange(f->path, found.file.path) != found.file.path) reorder(*f);
     return;
   }
-  const bool successor = found.is == surveyed::verdict::successor;
+  const bool successor = found.is == scanned_file::verdict::successor;
   if (successor) {
     f->opened.reset();
     f->reserved.reset();

@@ -177,7 +177,7 @@ class file_table {
   // Returns the files outside `known` that the new files of a scan may have been moved or copied
   // from, by the path of the new file.
   std::multimap<std::string, const followed_file*> origins_outside(
-      const std::vector<surveyed>& found, const std::vector<known_file>& known) const;
+      const std::vector<scanned_file>& found, const std::vector<known_file>& known) const;
 
   followed_file* find(std::string_view id);
   const followed_file* find(std::string_view id) const;
@@ -199,7 +199,7 @@ class file_table {
   const file_set& in_backlog() const { return backlog_; }  // These files are read after the others.
 
   // Applies a scan's verdict on one file. `first` is true for the first scan.
-  void take(const surveyed& found, boot_time now, bool first);
+  void take(const scanned_file& found, boot_time now, bool first);
   followed_file& add(std::string id, file_state state, const found_file& found, boot_time now);
   void missing(const std::string& id, boot_time now);
 

@@ -62,7 +62,7 @@ void file_scan::judge() {
 // If `holds` is true, the newer files of the log wait as well.
 void file_scan::add_waiting(found_file f, bool holds) {
   const auto home = home_of(f.place);
-  surveyed s;
+  scanned_file s;
   s.is = verdict::waits;
   s.source = home && home->known ? home->path : source_of(f);
   s.holds = holds && s.source != f.path;
@@ -190,8 +190,8 @@ std::optional<file_scan::match> file_scan::compare(const found_file& f, std::siz
   return later;
 }
 
-std::optional<surveyed> file_scan::compare_with_present(const found_file& f, file_text& text,
-                                                        std::size_t number) {
+std::optional<scanned_file> file_scan::compare_with_present(const found_file& f, file_text& text,
+                                                            std::size_t number) {
   const known_file& k = order_.known[number];
   const found_file& original = present_.at(number);
   if (f.facts.bytes == 0) return std::nullopt;
@@ -220,7 +220,7 @@ std::optional<surveyed> file_scan::compare_with_present(const found_file& f, fil
   if (!text.packed() && !unpacks && !is_truncated(k.state->source) && is_separate_log(f)) {
     return std::nullopt;
   }
-  surveyed out = copy_of(f, text, k, *end);
+  scanned_file out = copy_of(f, text, k, *end);
   // Wait until a file such as app-1.log replaces the live file or turns out to be a separate log.
   const bool doubtful = !by_name || grep::read_rotated_name(f.place).doubtful;
   if (doubtful && !text.packed() && !unpacks) out.is = verdict::waits;
@@ -264,9 +264,9 @@ bool file_scan::is_separate_log(const found_file& f) {
 }
 
 // While the known file exists, any unread text is read from that file instead of the copy.
-surveyed file_scan::copy_of(const found_file& f, file_text& text, const known_file& k,
-                            std::uint64_t end) {
-  surveyed out;
+scanned_file file_scan::copy_of(const found_file& f, file_text& text, const known_file& k,
+                                std::uint64_t end) {
+  scanned_file out;
   out.id = k.id;
   out.is = verdict::waits;
   if (!unchanged_for(f, settles) || k.state->offset < end) return out;
@@ -282,9 +282,9 @@ surveyed file_scan::copy_of(const found_file& f, file_text& text, const known_fi
   return out;
 }
 
-surveyed file_scan::successor_of(const found_file& f, file_text& text, const known_file& k,
-                                 bool whole) {
-  surveyed out;
+scanned_file file_scan::successor_of(const found_file& f, file_text& text, const known_file& k,
+                                     bool whole) {
+  scanned_file out;
   out.is = verdict::successor;
   out.id = k.id;
   file_state s = *k.state;
@@ -318,7 +318,7 @@ void file_scan::judge_unknown(found_file f) {
   if (const auto known = unproven_.find(f.place); known != unproven_.end()) {
     return take_same(std::move(f), known->second);
   }
-  surveyed fresh;
+  scanned_file fresh;
   if (!matched && (!home || !is_wanted(f, *home, fresh))) return;
   if (copies_another(f)) return add_waiting(std::move(f), false);
   if (!new_texts_.insert(unpacked_name(f.place)).second && name.may_be_copy()) {
@@ -346,7 +346,7 @@ bool file_scan::copies_another(const found_file& f) {
 
 // Decides whether to read an unknown file that matches no pattern. If the file predates the agent,
 // this sets `fresh.at_end`, so that only appended text is read.
-bool file_scan::is_wanted(const found_file& f, const live_file& live, surveyed& fresh) {
+bool file_scan::is_wanted(const found_file& f, const live_file& live, scanned_file& fresh) {
   const log_name name = read_log_name(f.place);
   if (separate_.contains(f.place) && !name.suffixed) note_unrelated(f);
   if (!name.has_number_or_date() || separate_.contains(f.place)) return false;
@@ -419,7 +419,7 @@ copy_evidence file_scan::evidence_for(const found_file& f, const live_file& live
   if (is_truncated(live.path)) {
     e.rotated = true;
   } else if (current && state_of(*current).was_read()) {
-    const std::vector<file_note>& notes = state_of(*current).notes;
+    const std::vector<file_checkpoint>& notes = state_of(*current).notes;
     e.before_live_file = notes.empty() || modified <= notes.front().ms;
   } else {
     // If nothing was ever read, a change of the live file is the only sign of a rotation.

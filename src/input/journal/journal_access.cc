@@ -103,19 +103,19 @@ class skipped_journal_search {
   bool is_cut_ = false;
 };
 
-struct journal_survey {
+struct journal_inventory {
   std::size_t files = 0;
   std::string refused;  // The error for the first file that cannot be opened.
 };
 
-void note_journal_file(env::filesystem& fs, const std::string& path, journal_survey& to) {
+void note_journal_file(env::filesystem& fs, const std::string& path, journal_inventory& to) {
   const auto opened = fs.open_given(path);
   if (!opened && opened.error().code == errc::not_found) return;  // The file was just deleted.
   ++to.files;
   if (!opened && to.refused.empty()) to.refused = opened.error().what;
 }
 
-void survey_directory(env::filesystem& fs, const std::string& directory, journal_survey& to) {
+void survey_directory(env::filesystem& fs, const std::string& directory, journal_inventory& to) {
   const auto entries = fs.list(directory);
   if (!entries && entries.error().code != errc::not_found && to.refused.empty()) {
     to.refused = entries.error().what;
@@ -127,7 +127,7 @@ void survey_directory(env::filesystem& fs, const std::string& directory, journal
 }
 
 // Checks a directory and its per-machine subdirectories.
-void survey_tree(env::filesystem& fs, const std::string& top, journal_survey& to) {
+void survey_tree(env::filesystem& fs, const std::string& top, journal_inventory& to) {
   survey_directory(fs, top, to);
   const auto entries = fs.list(top);
   if (!entries) return;
@@ -170,7 +170,7 @@ std::vector<skipped_journal> skipped_journals(
 }
 
 std::string journal_trouble(env::filesystem& fs, const std::string& place) {
-  journal_survey found;
+  journal_inventory found;
   std::string where = place;
   if (place.empty()) {
     const std::string id = read_id(fs, "/etc/machine-id");

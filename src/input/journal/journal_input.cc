@@ -65,8 +65,8 @@ std::uint64_t journal_input::read_until_ms() const {
   return static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(env_.clock.now() - ago), 0));
 }
 
-journal_places journal_input::places_in(const sink& to) const {
-  journal_places out;
+journal_cursors journal_input::places_in(const sink& to) const {
+  journal_cursors out;
   const auto& states = to.states();
   for (auto at = states.lower_bound(name_); at != states.end() && at->first.starts_with(name_);
        ++at) {
@@ -77,7 +77,7 @@ journal_places journal_input::places_in(const sink& to) const {
 }
 
 env::awaitable<result<mark>> journal_input::forget_places(sink& to) {
-  journal_places places = places_in(to);
+  journal_cursors places = places_in(to);
   if (places.empty()) places.emplace("", "");
   mark last = 0;
   for (const auto& [machine, cursor] : places) {

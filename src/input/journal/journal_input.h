@@ -18,7 +18,7 @@ namespace oklog::input {
 class journal_input final : public input {
  public:
   using starter =
-      std::function<result<std::unique_ptr<journal_source>>(const journal_places& places)>;
+      std::function<result<std::unique_ptr<journal_source>>(const journal_cursors& places)>;
 
   // See journal_rule for `place`. `names` holds the input name of each rule, in order.
   // `topic` is the rules' topic, if they all have the same.
@@ -39,7 +39,7 @@ class journal_input final : public input {
     stream_number number = 0;
   };
 
-  journal_places places_in(const sink& to) const;
+  journal_cursors places_in(const sink& to) const;
   env::awaitable<void> follow_formats(const sink* to);
   env::awaitable<result<>> take_news(sink& to);
   void note(const sink& to, const journal_event& news);

@@ -43,7 +43,7 @@ struct journal_event {
 // A special cursor value that causes the journal to be read from the beginning.
 inline constexpr std::string_view journal_beginning = "beginning";
 // Maps machine IDs to cursors.
-using journal_places = std::map<std::string, std::string, std::less<>>;
+using journal_cursors = std::map<std::string, std::string, std::less<>>;
 
 // This class may be used only on the event loop.
 class journal_source {

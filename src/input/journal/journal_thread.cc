@@ -36,7 +36,7 @@ class journal_thread final : public journal_source {
  public:
   // All `rules` must refer to the same journal. `places` holds the saved cursors.
   journal_thread(env::environment env, const journal_library& library,
-                 std::vector<journal_rule> rules, const journal_places& places);
+                 std::vector<journal_rule> rules, const journal_cursors& places);
   result<> start(const journal_settings& settings) override;
   void configure(const journal_settings& settings) override { new_settings_.put(settings, 0); }
 
@@ -179,7 +179,7 @@ void warn_about_journal_filters(env::environment env, const journal_rule& rule) 
 }  // namespace
 
 journal_thread::journal_thread(env::environment env, const journal_library& library,
-                               std::vector<journal_rule> rules, const journal_places& places)
+                               std::vector<journal_rule> rules, const journal_cursors& places)
     : env_(env),
       library_(library),
       place_(rules.front().place),
@@ -543,7 +543,7 @@ result<std::unique_ptr<input>> make_journal_input(env::environment env,
     warn_about_journal_filters(env, r);
   }
   auto start = [env, library,
-                rules](const journal_places& places) -> result<std::unique_ptr<journal_source>> {
+                rules](const journal_cursors& places) -> result<std::unique_ptr<journal_source>> {
     return std::unique_ptr<journal_source>(
         std::make_unique<journal_thread>(env, *library, rules, places));
   };

@@ -13,7 +13,7 @@ constexpr duration check_time_max = std::chrono::seconds(30);
 
 }  // namespace
 
-void kafka_checker::add(const kafka_place& of, std::int64_t next,
+void kafka_checker::add(const kafka_partition_key& of, std::int64_t next,
                         std::optional<kafka_landmark> saved) {
   remove(of);
   partition& p = partitions_[of];
@@ -22,18 +22,19 @@ void kafka_checker::add(const kafka_place& of, std::int64_t next,
   schedule_due_ = {};
 }
 
-void kafka_checker::remove(const kafka_place& of) {
+void kafka_checker::remove(const kafka_partition_key& of) {
   const auto found = partitions_.find(of);
   if (found == partitions_.end()) return;
   cancel(of, found->second);
   partitions_.erase(found);
 }
 
-void kafka_checker::cancel(const kafka_place& of, partition& p) {
+void kafka_checker::cancel(const kafka_partition_key& of, partition& p) {
   if (std::exchange(p.checking, false)) probe_->cancel(of);
 }
 
-bool kafka_checker::saw(const kafka_place& of, const kafka_landmark& message, std::int64_t ms) {
+bool kafka_checker::saw(const kafka_partition_key& of, const kafka_landmark& message,
+                        std::int64_t ms) {
   partition& p = partitions_[of];
   // An offset decreases only if the partition is being read from its beginning again.
   const bool anew = !p.landmark || message.offset < p.next;
@@ -47,7 +48,7 @@ bool kafka_checker::saw(const kafka_place& of, const kafka_landmark& message, st
   return true;
 }
 
-void kafka_checker::hurry(const kafka_place& of, bool failed) {
+void kafka_checker::hurry(const kafka_partition_key& of, bool failed) {
   const auto found = partitions_.find(of);
   if (found == partitions_.end()) return;
   partition& p = found->second;
@@ -56,7 +57,7 @@ void kafka_checker::hurry(const kafka_place& of, bool failed) {
   if (failed && !std::exchange(p.failed, true)) cancel(of, p);
 }
 
-std::optional<kafka_landmark> kafka_checker::landmark(const kafka_place& of) const {
+std::optional<kafka_landmark> kafka_checker::landmark(const kafka_partition_key& of) const {
   const auto found = partitions_.find(of);
   return found == partitions_.end() ? std::nullopt : found->second.landmark;
 }
@@ -83,7 +84,7 @@ std::vector<kafka_checker::finding> kafka_checker::step(boot_time now) {
 
 // This notices a recreated topic that ends at exactly the same offset as the old one.
 void kafka_checker::look_for_newer_timestamps() {
-  std::map<kafka_place, std::int64_t> times;
+  std::map<kafka_partition_key, std::int64_t> times;
   for (const auto& [of, p] : partitions_) {
     const bool is_idle = p.comparison_due != boot_time{} && (!p.latest || p.latest == p.landmark);
     if (is_idle && p.landmark) times[of] = std::min(p.newest_ms, INT64_MAX - 1) + 1;

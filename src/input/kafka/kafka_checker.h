@@ -26,7 +26,7 @@ class kafka_checker {
   struct finding {
     enum class kind : std::uint8_t { readable, recreated, unreadable };
     kind is = kind::readable;
-    kafka_place of;
+    kafka_partition_key of;
     std::string why = {};  // The reason why the partition is unreadable.
   };
 
@@ -34,15 +34,15 @@ class kafka_checker {
       : library_(library), settings_(std::move(settings)) {}
 
   // Starts checking a partition. `next` is the first offset to be read, or negative if unknown.
-  void add(const kafka_place& of, std::int64_t next, std::optional<kafka_landmark> saved);
-  void remove(const kafka_place& of);
+  void add(const kafka_partition_key& of, std::int64_t next, std::optional<kafka_landmark> saved);
+  void remove(const kafka_partition_key& of);
   // Records a message that the consumer has read, and its timestamp. Returns true if it became the
   // landmark.
-  bool saw(const kafka_place& of, const kafka_landmark& message, std::int64_t ms);
+  bool saw(const kafka_partition_key& of, const kafka_landmark& message, std::int64_t ms);
   // Checks the partition within seconds. If `failed` is true, checks start at the next unread
   // message until one succeeds, because that message may be the cause.
-  void hurry(const kafka_place& of, bool failed);
-  std::optional<kafka_landmark> landmark(const kafka_place& of) const;
+  void hurry(const kafka_partition_key& of, bool failed);
+  std::optional<kafka_landmark> landmark(const kafka_partition_key& of) const;
 
   // Starts the checks that are due and returns the results that have arrived. It waits only
   // for kafka_probe::offsets_at().
@@ -70,13 +70,13 @@ class kafka_checker {
   void begin_due(boot_time now, std::vector<finding>& out);
   void look_for_newer_timestamps();
   void end_overdue(boot_time now, std::vector<finding>& out);
-  void cancel(const kafka_place& of, partition& p);
+  void cancel(const kafka_partition_key& of, partition& p);
   static finding::kind conclude(partition& p, const kafka_probe::response& response);
 
   const kafka_library& library_;
   std::vector<kafka_setting> settings_;
   std::unique_ptr<kafka_probe> probe_;  // Opened on first use.
-  std::map<kafka_place, partition> partitions_;
+  std::map<kafka_partition_key, partition> partitions_;
   boot_time schedule_due_{};
   boot_time lookup_due_{};
 };

@@ -46,7 +46,7 @@ result<> kafka_consumer::check(const kafka_library& library,
 }
 
 kafka_consumer::kafka_consumer(const kafka_library& library, kafka_subscription what,
-                               kafka_places& places, const env::clock& clock)
+                               kafka_start_offsets& places, const env::clock& clock)
     : library_(library),
       what_(std::move(what)),
       places_(places),
@@ -66,7 +66,7 @@ kafka_consumer::kafka_consumer(const kafka_library& library, kafka_subscription 
 
 result<std::unique_ptr<kafka_consumer>> kafka_consumer::open(const kafka_library& library,
                                                              kafka_subscription what,
-                                                             kafka_places& places,
+                                                             kafka_start_offsets& places,
                                                              const env::clock& clock) {
   std::unique_ptr<kafka_consumer> made(new kafka_consumer(library, std::move(what), places, clock));
   TRY_LET(rd_kafka_conf_t* const conf, make_kafka_conf(library, made->what_.settings));
@@ -235,7 +235,7 @@ void kafka_consumer::take_partitions(const std::string& cluster,
     news_.push_back({kafka_event::kind::assigned, is});
     // Commit immediately, or an idle partition would have no offset after a restart.
     if (p.offset >= 0) {
-      note_place(kafka_places::name_of(*is), std::to_string(p.offset));
+      note_place(kafka_start_offsets::name_of(*is), std::to_string(p.offset));
       store(is, static_cast<std::uint64_t>(p.offset));
     }
   }
@@ -244,7 +244,7 @@ void kafka_consumer::take_partitions(const std::string& cluster,
   // topics as new and starts at their end instead of their beginning.
   const kafka_partition any = {cluster, "", 0, chosen_value(what_.settings, "group.id")};
   for (const std::string& topic : what_.topics) {
-    note_place(kafka_places::name_of(any, topic), "begun");
+    note_place(kafka_start_offsets::name_of(any, topic), "begun");
   }
 }
 
@@ -279,7 +279,8 @@ void kafka_consumer::check_partitions() {
 void kafka_consumer::note_landmark(const place& at, const assigned& p) {
   const std::optional<kafka_landmark> landmark = checker_.landmark(at);
   if (landmark)
-    note_place(kafka_places::landmark_name_of(*p.is), kafka_places::state_of(*landmark));
+    note_place(kafka_start_offsets::landmark_name_of(*p.is),
+               kafka_start_offsets::state_of(*landmark));
 }
 
 // Reads a recreated partition from its beginning. If the seek fails, the next check repeats it.
@@ -299,7 +300,7 @@ void kafka_consumer::restart_at(const place& at, assigned& p, std::int64_t offse
   p.next = offset;
   p.may_lack = false;
   news_.push_back({kafka_event::kind::assigned, p.is});
-  note_place(kafka_places::name_of(*p.is), std::to_string(offset));
+  note_place(kafka_start_offsets::name_of(*p.is), std::to_string(offset));
   store(p.is, static_cast<std::uint64_t>(offset));
   // Automatic commits never move an offset back.
   (void)library_.commit(handle_, list_of(library_, at.first, at.second, offset).get(), 1);
@@ -459,7 +460,7 @@ void kafka_consumer::store(const kafka_partition_ptr& of, std::uint64_t offset) 
   const kafka_list one =
       list_of(library_, of->topic, of->number, static_cast<std::int64_t>(offset));
   (void)library_.offsets_store(handle_, one.get());  // Fails if the partition was revoked.
-  (void)places_.note(kafka_places::name_of(*of), std::to_string(offset));
+  (void)places_.note(kafka_start_offsets::name_of(*of), std::to_string(offset));
 }
 
 void kafka_consumer::pause() {

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "input/kafka/kafka_checker.h"
-#include "input/kafka/kafka_places.h"
 #include "input/kafka/kafka_source.h"
+#include "input/kafka/kafka_start_offsets.h"
 #include "input/kafka/kafka_text.h"
 #include "oklog/base/result.h"
 #include "oklog/base/time.h"
@@ -40,7 +40,8 @@ class kafka_consumer {
   // Creates a consumer, which connects and reconnects automatically. `places` must outlive the
   // consumer. Fails with `invalid` if librdkafka rejects the subscription or a setting.
   static result<std::unique_ptr<kafka_consumer>> open(const kafka_library& library,
-                                                      kafka_subscription what, kafka_places& places,
+                                                      kafka_subscription what,
+                                                      kafka_start_offsets& places,
                                                       const env::clock& clock);
   // Commits the stored offsets and leaves the group, but gives up after a few seconds.
   ~kafka_consumer();
@@ -69,9 +70,9 @@ class kafka_consumer {
     std::uint64_t behind = 0;
     bool may_lack = true;  // True if messages before the next one may have been deleted.
   };
-  using place = kafka_place;
+  using place = kafka_partition_key;
 
-  kafka_consumer(const kafka_library& library, kafka_subscription what, kafka_places& places,
+  kafka_consumer(const kafka_library& library, kafka_subscription what, kafka_start_offsets& places,
                  const env::clock& clock);
 
   static void rebalance(rd_kafka_t* of, rd_kafka_resp_err_t what,
@@ -112,7 +113,7 @@ class kafka_consumer {
 
   const kafka_library& library_;
   kafka_subscription what_;
-  kafka_places& places_;
+  kafka_start_offsets& places_;
   const env::clock& clock_;
   kafka_start start_;
   kafka_checker checker_;

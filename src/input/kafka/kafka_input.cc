@@ -31,7 +31,7 @@ kafka_input::kafka_input(env::environment env, settings how, starter start)
 }
 
 env::awaitable<result<>> kafka_input::run(sink& to) {
-  kafka_places known(to.states());
+  kafka_start_offsets known(to.states());
   CO_TRY_LET(source_, start_(std::move(known)));
   env::task_group tasks(env_.loop);
   tasks.spawn(commit_safe(to));
@@ -226,7 +226,7 @@ env::awaitable<result<>> kafka_input::take_messages(sink& to, std::vector<kafka_
   for (auto& [stream, s] : by_stream) {
     position after;
     if (last_streams[s.of] == stream) {
-      after = {kafka_places::name_of(*s.of), std::to_string(ends[s.of])};
+      after = {kafka_start_offsets::name_of(*s.of), std::to_string(ends[s.of])};
     }
     CO_TRY(co_await add(to, stream, std::move(s.pieces), std::move(after)));
   }

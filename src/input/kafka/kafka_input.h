@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "input/kafka/kafka_places.h"
 #include "input/kafka/kafka_source.h"
+#include "input/kafka/kafka_start_offsets.h"
 #include "oklog/env/env.h"
 #include "oklog/env/event.h"
 #include "oklog/input/input.h"
@@ -31,7 +31,7 @@ class kafka_input final : public input {
     bool label_partition = false;
     std::string name = {};  // The input's name. May be empty.
   };
-  using starter = std::function<result<std::unique_ptr<kafka_source>>(kafka_places known)>;
+  using starter = std::function<result<std::unique_ptr<kafka_source>>(kafka_start_offsets known)>;
   kafka_input(env::environment env, settings how, starter start);
 
   env::awaitable<result<>> run(sink& to) override;

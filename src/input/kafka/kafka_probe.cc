@@ -62,16 +62,16 @@ void kafka_probe::on_error(rd_kafka_t*, int code, const char* why, void* self) {
   static_cast<kafka_probe*>(self)->failure_.note(code, why);
 }
 
-void kafka_probe::request(const kafka_place& of, std::int64_t offset) {
+void kafka_probe::request(const kafka_partition_key& of, std::int64_t offset) {
   change(library_.incremental_assign, of, offset);
 }
 
-void kafka_probe::cancel(const kafka_place& of) {
+void kafka_probe::cancel(const kafka_partition_key& of) {
   change(library_.incremental_unassign, of, RD_KAFKA_OFFSET_INVALID);
 }
 
-void kafka_probe::change(decltype(kafka_library::incremental_assign) how, const kafka_place& of,
-                         std::int64_t offset) {
+void kafka_probe::change(decltype(kafka_library::incremental_assign) how,
+                         const kafka_partition_key& of, std::int64_t offset) {
   const kafka_list one = list_of(library_, of.first, of.second, offset);
   rd_kafka_error_t* const failed = how(handle_, one.get());
   if (failed == nullptr) return;
@@ -79,18 +79,19 @@ void kafka_probe::change(decltype(kafka_library::incremental_assign) how, const 
   library_.error_destroy(failed);
 }
 
-std::map<kafka_place, std::int64_t> kafka_probe::offsets_at(
-    const std::map<kafka_place, std::int64_t>& times) {
+std::map<kafka_partition_key, std::int64_t> kafka_probe::offsets_at(
+    const std::map<kafka_partition_key, std::int64_t>& times) {
   const kafka_list list(library_.topic_partition_list_new(static_cast<int>(times.size())),
                         library_.topic_partition_list_destroy);
   for (const auto& [at, ms] : times) {
     library_.topic_partition_list_add(list.get(), at.first.c_str(), at.second)->offset = ms;
   }
-  std::map<kafka_place, std::int64_t> offsets;
+  std::map<kafka_partition_key, std::int64_t> offsets;
   const auto outcome = library_.offsets_for_times(handle_, list.get(), time_lookup_ms);
   if (outcome != RD_KAFKA_RESP_ERR_NO_ERROR) return offsets;
   for (const auto& p : std::span(list->elems, static_cast<std::size_t>(list->cnt))) {
-    if (p.err == RD_KAFKA_RESP_ERR_NO_ERROR) offsets[kafka_place{p.topic, p.partition}] = p.offset;
+    if (p.err == RD_KAFKA_RESP_ERR_NO_ERROR)
+      offsets[kafka_partition_key{p.topic, p.partition}] = p.offset;
   }
   return offsets;
 }
@@ -109,7 +110,7 @@ std::optional<kafka_probe::response> kafka_probe::poll() {
 
 std::optional<kafka_probe::response> kafka_probe::read(const rd_kafka_message_t& message) {
   if (message.rkt == nullptr) return std::nullopt;
-  const kafka_place of{library_.topic_name(message.rkt), message.partition};
+  const kafka_partition_key of{library_.topic_name(message.rkt), message.partition};
   switch (message.err) {
     case RD_KAFKA_RESP_ERR_NO_ERROR:
       return response{of, landmark_of(library_, message),

@@ -36,7 +36,7 @@ struct kafka_event {
     tombstone,  // A message without a value.
     assigned,   // The partition was assigned to this consumer.
     revoked,    // The partition was revoked from this consumer.
-    place,      // `text` must be saved as the state named `key` (see kafka_places).
+    place,      // `text` must be saved as the state named `key` (see kafka_start_offsets).
     lost,       // All partitions were lost, for the reason in `text`. The source will retry.
     // The following kinds are delivered through notes().
     behind,     // The partition has `number` unread messages.

@@ -23,7 +23,7 @@ class kafka_thread final : public kafka_source {
   // The thread calls this each time before it joins the group, because passwords may change.
   using subscriber = std::function<result<kafka_subscription>()>;
   kafka_thread(env::environment env, const kafka_library& library, subscriber what,
-               kafka_places places)
+               kafka_start_offsets places)
       : clock_(env.clock), library_(library), what_(std::move(what)), places_(std::move(places)) {}
   result<> start(env::environment env);
 
@@ -50,7 +50,7 @@ class kafka_thread final : public kafka_source {
   const env::clock& clock_;
   const kafka_library& library_;
   subscriber what_;
-  kafka_places places_;                  // Used only by the reader thread.
+  kafka_start_offsets places_;           // Used only by the reader thread.
   std::optional<boot_time> held_since_;  // When the event queue became full.
   std::string trouble_;                  // The error that stopped the previous consumer.
   env::mailbox<kafka_event> notes_;      // Read by the event loop.
@@ -195,7 +195,7 @@ result<std::unique_ptr<input>> make_kafka_input(env::environment env, kafka_opti
   how.label_partition = options.label_partition;
   how.name = options.name;
   auto start = [env, library, options = std::move(options)](
-                   kafka_places places) -> result<std::unique_ptr<kafka_source>> {
+                   kafka_start_offsets places) -> result<std::unique_ptr<kafka_source>> {
     const auto subscription = [env, options] { return subscription_of(env.fs, options); };
     auto thread = std::make_unique<kafka_thread>(env, *library, subscription, std::move(places));
     TRY(thread->start(env));

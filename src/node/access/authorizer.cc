@@ -12,9 +12,9 @@
 namespace oklog::node {
 namespace {
 
+using access::auth_method;
 using access::principal;
 using access::principal_ptr;
-using access::proof_kind;
 using access::scope;
 using http::refusal;
 
@@ -209,7 +209,7 @@ result<principal_ptr> authorizer::prove(std::string_view header, const http::req
   auto node = std::make_shared<proven_node>();
   node->name = format(proof->sender);
   node->role = access::role::node;
-  node->by = proof_kind::node;
+  node->by = auth_method::node;
   node->proof = *proof;
   return principal_ptr(std::move(node));
 }
@@ -270,7 +270,7 @@ authorizer::verdict authorizer::admit_by_rules(access::attempt a, std::string_vi
     auto here = in_clear_.note({g->name, std::string(ip), std::string(what)}, now);
     return with_presence(std::move(g), std::move(here));
   }
-  if (g->by == proof_kind::open_line) {
+  if (g->by == auth_method::open_line) {
     auto here = by_open_line_.note({"", std::string(ip), std::string(what)}, now);
     return with_presence(std::move(g), std::move(here));
   }
@@ -282,7 +282,7 @@ void authorizer::audit_request(const http::request& r, const http::route& to) {
   if (!reads && to.needs != scope::admin && to.needs != scope::alert) return;
   // Reads by nodes are not audited, because they would fill the audit topic. They come from managed
   // outputs and alerts, whose definitions have already been audited.
-  if (reads && r.who->by == access::proof_kind::node) return;
+  if (reads && r.who->by == access::auth_method::node) return;
   audit_event d{std::string(access::name(to.needs)),  reads ? r.path : r.target, r.who->name,
                 std::string(access::name(r.who->by)), addresses_->of(r).ip,      {}};
   // Only the /store/ routes use the topic parameter, so it is not recorded for other routes.
@@ -368,14 +368,14 @@ std::optional<refusal> authorizer::authorize(http::request& r, const http::route
     return refuse(denied::page_needs_token, from.ip, r.path);
   }
   // Reject browsers, because a proxy adds the user's token even to requests from malicious sites.
-  if (to.needs == scope::internal && r.who->by == proof_kind::sign_on && is_of_browser(r)) {
+  if (to.needs == scope::internal && r.who->by == auth_method::sign_on && is_of_browser(r)) {
     return refuse(denied::nodes_only, from.ip, r.path);
   }
   return std::nullopt;
 }
 
 std::optional<refusal> authorizer::admit_body(const http::request& r) {
-  if (r.who->by != proof_kind::node) return std::nullopt;
+  if (r.who->by != auth_method::node) return std::nullopt;
   const auto& node = static_cast<const proven_node&>(*r.who);
   if (access::is_body(node.proof, r.body)) return std::nullopt;
   return refuse(denied::body_not_signed, r.remote.ip, as_node);
@@ -400,7 +400,7 @@ authorizer::verdict authorizer::admit(const sender& s) {
     auto who = std::make_shared<principal>();
     who->name = format(members_.self().id);
     who->role = access::role::write;
-    who->by = proof_kind::node;
+    who->by = auth_method::node;
     return principal_ptr(std::move(who));
   }
   access::attempt a;
@@ -412,7 +412,7 @@ authorizer::verdict authorizer::admit(const sender& s) {
 }
 
 bool authorizer::may_stay(const principal& g) const {
-  const bool by_line = g.by != proof_kind::none && g.by != proof_kind::node;
+  const bool by_line = g.by != auth_method::none && g.by != auth_method::node;
   return !guards() || !by_line || file_->rules().still(g, env_.clock.now());
 }
 

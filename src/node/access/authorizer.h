@@ -225,7 +225,7 @@ class authorizer final : public http::gate {
   std::optional<client_addresses> addresses_;
   std::unique_ptr<access_file> file_;
   audit_log audit_;
-  access::proof_memory proofs_;
+  access::replay_cache proofs_;
   failed_token_limiter failed_tokens_;
   client_history by_open_line_;
   client_history in_clear_;

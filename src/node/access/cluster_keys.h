@@ -25,14 +25,14 @@ class cluster_keys {
     }
     shared_ = !all.empty();
     if (!shared_) all.push_back(own_);
-    proofs_ = access::proof_keys(all);
+    proofs_ = access::request_signing_keys(all);
     secrets_ = all;
     pages_ = access::page_keys(std::move(all));
   }
 
   // Returns false without a keyring. Other nodes then reject this node's signatures and sessions.
   bool shared() const { return shared_; }
-  const access::proof_keys& proofs() const { return proofs_; }
+  const access::request_signing_keys& proofs() const { return proofs_; }
   const access::page_keys& pages() const { return pages_; }
   // Returns the keys from which a feature derives its own. The first is the current one.
   const std::vector<access::bytes32>& secrets() const { return secrets_; }
@@ -40,7 +40,7 @@ class cluster_keys {
  private:
   access::bytes32 own_;
   bool shared_ = false;
-  access::proof_keys proofs_;
+  access::request_signing_keys proofs_;
   access::page_keys pages_;
   std::vector<access::bytes32> secrets_;
 };

@@ -26,7 +26,7 @@ bool line_sender::may_write(std::string_view topic) const {
 std::optional<std::string> line_sender::signature() const {
   if (!guarded()) return std::nullopt;
   // Clients that are admitted by the `open` line are anonymous.
-  return who_->by == access::proof_kind::open_line ? std::string() : who_->name;
+  return who_->by == access::auth_method::open_line ? std::string() : who_->name;
 }
 
 labels_ptr line_sender::sign(const labels_ptr& labels) const {

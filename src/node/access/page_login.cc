@@ -12,7 +12,7 @@ constexpr std::string_view tls_cookie = "__Host-oklog";  // Only this host can s
 
 // Returns true if the client was identified by the cookie of a sign-in with single sign-on.
 bool has_renewable_session(const http::request& r) {
-  return r.who->by == access::proof_kind::sign_on && !r.header("Authorization") &&
+  return r.who->by == access::auth_method::sign_on && !r.header("Authorization") &&
          !r.header("X-ID-Token");
 }
 

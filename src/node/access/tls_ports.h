@@ -23,7 +23,7 @@ class tls_ports final : public env::network {
   }
   std::unique_ptr<env::listener> add_tls(std::unique_ptr<env::listener> plain,
                                          env::http2_choice http2 = env::http2_choice::never) {
-    env::tls_terms terms = terms_;
+    env::tls_policy terms = terms_;
     terms.http2 = http2;
     return env::tls_listener(env_, std::move(plain), std::move(terms));
   }
@@ -58,7 +58,7 @@ class tls_ports final : public env::network {
  private:
   env::environment env_;
   tls_files files_;
-  env::tls_terms terms_;
+  env::tls_policy terms_;
 };
 
 }  // namespace oklog::node

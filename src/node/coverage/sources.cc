@@ -33,10 +33,10 @@ bool wants_topics(const query& q, const session::holdings& h) {
 }
 
 // Returns the median of the times up to which the hosts' lines have arrived, or 0 if none is known.
-std::uint64_t usual_until(const std::vector<host_holdings>& hosts, std::uint64_t end_ms) {
+std::uint64_t usual_until(const std::vector<host_backlog>& hosts, std::uint64_t end_ms) {
   std::vector<std::uint64_t> known;
   known.reserve(hosts.size());
-  for (const host_holdings& h : hosts) {
+  for (const host_backlog& h : hosts) {
     if (h.until_ms != 0) known.push_back(std::min(h.until_ms, end_ms));
   }
   if (known.empty()) return 0;
@@ -51,7 +51,7 @@ wall_time time_of(std::uint64_t ms) {
 
 }  // namespace
 
-source_coverage::holder holder_of(const host_holdings& h) {
+source_coverage::holder holder_of(const host_backlog& h) {
   source_coverage::holder one{excerpt(h.name, host_bytes_max), h.lines, std::nullopt, h.silent};
   if (h.until_ms != 0) one.until = time_of(h.until_ms);
   return one;
@@ -61,8 +61,8 @@ bool asks_all_hosts(const query& q) {
   return !q.asks_topics() && !q.where.asks_labels();
 }
 
-std::vector<host_holdings> hosts_of(const query& q, const holdings_table& known, boot_time now) {
-  std::vector<host_holdings> all;
+std::vector<host_backlog> hosts_of(const query& q, const holdings_table& known, boot_time now) {
+  std::vector<host_backlog> all;
   std::unordered_map<std::string_view, std::size_t> places;
   for (const auto& [id, heard] : known.all()) {
     const session::holdings& h = heard.said;
@@ -70,7 +70,7 @@ std::vector<host_holdings> hosts_of(const query& q, const holdings_table& known,
     const std::string& name = h.host.empty() ? h.agent : h.host;
     const auto [at, fresh] = places.try_emplace(name, all.size());
     if (fresh) all.push_back({name, h.until_ms});
-    host_holdings& host = all[at->second];
+    host_backlog& host = all[at->second];
     host.until_ms = std::min(host.until_ms, h.until_ms);
     host.lines += h.lines;
     host.silent = host.silent || now - heard.heard >= agent_silent_after;
@@ -78,16 +78,16 @@ std::vector<host_holdings> hosts_of(const query& q, const holdings_table& known,
   return all;
 }
 
-source_coverage sources_of(const query& q, const std::vector<host_holdings>& hosts, wall_time now) {
+source_coverage sources_of(const query& q, const std::vector<host_backlog>& hosts, wall_time now) {
   const auto now_ms = static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(now), 0));
   const std::uint64_t end_ms = std::min(q.asked_to().ms(), now_ms);
   source_coverage all;
   all.hosts = hosts.size();
   const std::uint64_t usual = usual_until(hosts, end_ms);
   std::uint64_t until_ms = end_ms;
-  std::vector<const host_holdings*> behind;
-  std::vector<const host_holdings*> late;
-  for (const host_holdings& h : hosts) {
+  std::vector<const host_backlog*> behind;
+  std::vector<const host_backlog*> late;
+  for (const host_backlog& h : hosts) {
     if (h.until_ms == 0 || std::min(h.until_ms, end_ms) + lag_ms < usual) {
       behind.push_back(&h);
     } else {
@@ -103,9 +103,9 @@ source_coverage sources_of(const query& q, const std::vector<host_holdings>& hos
   }
   std::stable_sort(behind.begin(), behind.end(),
                    [](const auto* a, const auto* b) { return a->until_ms < b->until_ms; });
-  std::ranges::stable_sort(late, {}, &host_holdings::until_ms);
+  std::ranges::stable_sort(late, {}, &host_backlog::until_ms);
   late.resize(std::min(late.size(), source_coverage::late_hosts_max));
-  for (const host_holdings* h : late) all.late_hosts.push_back(holder_of(*h).host);
+  for (const host_backlog* h : late) all.late_hosts.push_back(holder_of(*h).host);
   const std::size_t named = std::min(behind.size(), source_coverage::named_max);
   for (std::size_t i = 0; i < named; ++i) all.holding.push_back(holder_of(*behind[i]));
   all.more = behind.size() - named;

@@ -26,7 +26,7 @@ document_keeper::document_keeper(env::environment env, membership& members, auth
       members_(members),
       authorizer_(auth),
       client_(env),
-      kept_(std::make_shared<const api::written_documents>(document::shelf())),
+      kept_(std::make_shared<const api::written_documents>(document::document_set())),
       file_(env, documents_name, *this),
       changed_(env.loop),
       in_force_(registry.make_gauge("oklog_documents",
@@ -35,7 +35,7 @@ document_keeper::document_keeper(env::environment env, membership& members, auth
 
 void document_keeper::add_saved_kinds(std::function<bool()> upgraded) {
   upgraded_ = std::move(upgraded);
-  for (const std::string_view kind : {document::search_kind, document::board_kind}) {
+  for (const std::string_view kind : {document::search_kind, document::dashboard_kind}) {
     const auto fit = [kind](std::string_view text) { return api::check_saved(kind, text); };
     kinds_[std::string(kind)] = {fit, nullptr, false};
   }
@@ -45,10 +45,10 @@ env::awaitable<result<>> document_keeper::open(std::string dir, ulid own) {
   file_.set_directory(std::move(dir));
   own_ = own;
   const std::string path = file_.path();
-  std::optional<document::shelf> read;
+  std::optional<document::document_set> read;
   const auto load = [&]() -> result<> {
     TRY_LET(const std::string text, env::read_file(env_.fs, path, file_bytes_max));
-    TRY_LET(read, document::shelf::parse(text));
+    TRY_LET(read, document::document_set::parse(text));
     return {};
   };
   const auto loaded = co_await env::offload(env_.loop, load);
@@ -83,7 +83,7 @@ env::awaitable<result<bool>> document_keeper::change(change_fn fn) {
   api::written_documents_ptr next;
   exchanged_file::change_steps steps;
   steps.encode = [&]() -> result<std::optional<std::string>> {
-    document::shelf all = kept_->all;
+    document::document_set all = kept_->all;
     TRY_LET(const bool differs, fn(all));
     if (!differs) return std::optional<std::string>();
     next = std::make_shared<const api::written_documents>(std::move(all));
@@ -148,7 +148,7 @@ env::awaitable<result<bool>> document_keeper::pull(ulid peer, std::string api) {
     CO_TRY_LET(const auto some, co_await client_.fetch(api, peer, left));
     if (some.slices.none())
       co_return fail(errc::corruption, "it sent none of the requested documents");
-    const auto merge = [&some](document::shelf& all) -> result<bool> {
+    const auto merge = [&some](document::document_set& all) -> result<bool> {
       return all.merge(some.documents);
     };
     CO_TRY(co_await change(merge));
@@ -215,7 +215,7 @@ env::awaitable<result<document::edition>> document_keeper::write(const http::req
   document::edition done;
   const bool saved = document::is_saved_kind(of.kind);
   const bool mixed = saved && !upgraded_();
-  const auto put = [&](document::shelf& all) -> result<bool> {
+  const auto put = [&](document::document_set& all) -> result<bool> {
     if (!next.deleted) {
       TRY(check_room(rules, all, of));
     }
@@ -235,7 +235,7 @@ env::awaitable<result<document::edition>> document_keeper::write(const http::req
 }
 
 // An existing document may always be changed, even if its kind is over the limit.
-result<> document_keeper::check_room(const kind_rules& rules, const document::shelf& all,
+result<> document_keeper::check_room(const kind_rules& rules, const document::document_set& all,
                                      const document::title& of) {
   if (rules.most == 0 || all.find(of) != nullptr) return {};
   const std::size_t now = all.all(of.kind).size();
@@ -245,8 +245,8 @@ result<> document_keeper::check_room(const kind_rules& rules, const document::sh
 }
 
 env::awaitable<result<>> document_keeper::amend(std::string kind, amendment rewrite) {
-  const auto put = [&](document::shelf& all) -> result<bool> {
-    const document::shelf before = all;
+  const auto put = [&](document::document_set& all) -> result<bool> {
+    const document::document_set before = all;
     for (const auto& [name, is] : before.all(kind)) {
       std::optional<std::string> text = rewrite({kind, name}, is->text);
       if (!text) continue;
@@ -270,7 +270,7 @@ env::awaitable<result<>> document_keeper::write_own(document::title of, std::str
   next.written_ms = static_cast<std::uint64_t>(unix_ms(env_.clock.now()));
   next.text = std::move(text);
   const ulid fresh{ulid::lowest(next.written_ms).hi, env_.random.next()};
-  const auto put = [&](document::shelf& all) -> result<bool> {
+  const auto put = [&](document::document_set& all) -> result<bool> {
     if (const document::edition* const now = all.find(of)) next.before = now->at;
     TRY(all.write(of, next, fresh));
     return true;
@@ -299,10 +299,10 @@ result<> document_keeper::may_reach_machine(const http::request& by, const docum
                                             std::string_view text) const {
   const bool forwarded = by.header("X-Forwarded-For") || by.header("Forwarded");
   const bool here = client_addresses::is_local(by.remote.ip) && !forwarded;
-  const access::proof_kind proof = by.who->by;
-  const bool known = proof != access::proof_kind::none && proof != access::proof_kind::open_line;
+  const access::auth_method proof = by.who->by;
+  const bool known = proof != access::auth_method::none && proof != access::auth_method::open_line;
   if (known || here || !reaches_machine(text)) return {};
-  const document::edition* const now = shelf().find(of);
+  const document::edition* const now = document_set().find(of);
   if (now != nullptr && same_but_paused(now->text, text)) return {};
   return fail(errc::invalid,
               "this configuration refers to files or programs on the nodes, so you must use a "

@@ -111,7 +111,7 @@ class document_keeper final : public api::document_service,
   bool shared_with(const ulid& peer) const { return file_.confirmed().contains(peer); }
 
   // --- api::document_service
-  const document::shelf& shelf() const override { return kept_->all; }
+  const document::document_set& document_set() const override { return kept_->all; }
   bool knows(std::string_view kind) const override {
     const auto at = kinds_.find(std::string(kind));
     return at != kinds_.end() && !at->second.is_private;
@@ -135,9 +135,9 @@ class document_keeper final : public api::document_service,
     std::string why_no_more = {};
     state_test keeps_state = nullptr;
   };
-  using change_fn = std::function<result<bool>(document::shelf&)>;
+  using change_fn = std::function<result<bool>(document::document_set&)>;
 
-  static result<> check_room(const kind_rules& rules, const document::shelf& all,
+  static result<> check_room(const kind_rules& rules, const document::document_set& all,
                              const document::title& of);
   env::awaitable<result<>> set_aside(std::string path, error why);
   // `fn` runs in the thread pool and returns true if it changed anything.

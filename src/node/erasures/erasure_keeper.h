@@ -15,7 +15,7 @@
 
 #include "node/cluster/exchanged_file.h"
 #include "node/cluster/membership.h"
-#include "node/erasures/erasure_place.h"
+#include "node/erasures/erasure_location.h"
 #include "node/erasures/erasure_source.h"
 #include "oklog/api/erasure_exchange_api.h"
 #include "oklog/base/metrics.h"
@@ -42,8 +42,8 @@ class erasure_keeper final : public erasure_source,
   env::awaitable<void> run();
 
   // `place` must stay alive for as long as the node serves requests.
-  void add_place(const erasure_place& place) { places_.push_back(&place); }
-  const std::vector<const erasure_place*>& places() const { return places_; }
+  void add_place(const erasure_location& place) { places_.push_back(&place); }
+  const std::vector<const erasure_location*>& places() const { return places_; }
 
   const std::map<ulid, erasure_ptr>& all() const { return kept_->all(); }
   // Merges new or updated erasures (rule E3). On success, they are on disk and in effect.
@@ -104,7 +104,7 @@ class erasure_keeper final : public erasure_source,
   env::event news_;  // Wakes the exchange loop when the erasures or the peers change.
   bool heard_ = false;
   boot_time peers_expected_until_{};
-  std::vector<const erasure_place*> places_;
+  std::vector<const erasure_location*> places_;
   gauge erasures_;
   gauge records_;
   counter late_records_;

@@ -7,10 +7,10 @@
 
 namespace oklog::node {
 
-void holdings_table::hear(heard_holdings one) {
+void holdings_table::hear(received_backlog one) {
   const auto known = agents_.find(one.said.agent);
   if (known != agents_.end()) {
-    heard_holdings& before = known->second;
+    received_backlog& before = known->second;
     // Discard the old times if the newer report shows that the agent's clock was set back.
     constexpr std::uint64_t set_back_ms = 10'000;
     const bool is_later = one.heard >= before.heard;
@@ -41,17 +41,17 @@ void holdings_table::forget_silent(boot_time now) {
   });
 }
 
-std::string format(const heard_holdings& one, boot_time now) {
+std::string format(const received_backlog& one, boot_time now) {
   const auto ago = std::chrono::duration_cast<std::chrono::milliseconds>(now - one.heard);
   return format(one.by) + ' ' + std::to_string(ago.count()) + ' ' + format(one.said);
 }
 
-result<heard_holdings> parse_heard_holdings(std::string_view line, boot_time now) {
+result<received_backlog> parse_heard_holdings(std::string_view line, boot_time now) {
   const error wrong = fail(errc::invalid, "expected ULID, milliseconds and HELD");
   const std::size_t first = line.find(' ');
   const std::size_t second = first == line.npos ? first : line.find(' ', first + 1);
   if (second == line.npos) return wrong;
-  heard_holdings one;
+  received_backlog one;
   TRY_LET(one.by, parse_ulid(line.substr(0, first)));
   const auto ago_ms = parse_number<std::uint64_t>(line.substr(first + 1, second - first - 1));
   if (!ago_ms) return wrong;

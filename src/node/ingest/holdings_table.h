@@ -13,7 +13,7 @@
 
 namespace oklog::node {
 
-struct heard_holdings {
+struct received_backlog {
   session::holdings said;
   ulid by;            // The ingester that the agent last reported to.
   boot_time heard{};  // The time of the last report.
@@ -26,17 +26,17 @@ class holdings_table {
   // An agent that shut down cleanly is kept for this long, so that every node learns of it.
   static constexpr duration leaving_kept_for = std::chrono::hours(1);
 
-  void hear(heard_holdings one);
+  void hear(received_backlog one);
   void forget_silent(boot_time now);
-  const std::map<std::string, heard_holdings, std::less<>>& all() const { return agents_; }
+  const std::map<std::string, received_backlog, std::less<>>& all() const { return agents_; }
 
  private:
-  std::map<std::string, heard_holdings, std::less<>> agents_;  // Keyed by agent ID.
+  std::map<std::string, received_backlog, std::less<>> agents_;  // Keyed by agent ID.
 };
 
 // Formats a line for other nodes with the ingester's ID, the report's age in ms, and the report.
-std::string format(const heard_holdings& one, boot_time now);
+std::string format(const received_backlog& one, boot_time now);
 // Parses a line from format(), without its newline. Fails with `invalid` if it is malformed.
-result<heard_holdings> parse_heard_holdings(std::string_view line, boot_time now);
+result<received_backlog> parse_heard_holdings(std::string_view line, boot_time now);
 
 }  // namespace oklog::node

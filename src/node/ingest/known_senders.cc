@@ -55,7 +55,7 @@ std::string_view protocol_of(std::string_view port) {
 
 // The hash needs no salt, because a token has 160 random bits, and passwords are never hashed.
 credential credential_of(const access::principal* who, std::string_view token) {
-  const bool named = who != nullptr && (who->by_token() || who->by == access::proof_kind::node);
+  const bool named = who != nullptr && (who->by_token() || who->by == access::auth_method::node);
   const std::uint64_t hash = access::is_token(token) ? xxh3_64(token) : 0;
   return {named ? who->name : "", static_cast<std::uint32_t>(hash)};
 }

@@ -1,14 +1,15 @@
 // Determines which live streams may match a new batch, in one pass for all streams. The literals
 // that each query requires are tested against a single n-gram filter of the batch. The filter is
 // built only if there are enough streams to make it cheaper than searching separately. The streams'
-// conditions also share one parse of the fields (see batch_sieve.h). This runs in the thread pool.
+// conditions also share one parse of the fields (see batch_prefilter.h). This runs in the thread
+// pool.
 #pragma once
 
 #include <cstdint>
 #include <memory>
 #include <vector>
 
-#include "oklog/query/batch_sieve.h"
+#include "oklog/query/batch_prefilter.h"
 #include "oklog/query/needed.h"
 #include "oklog/query/query.h"
 #include "oklog/record/batch.h"

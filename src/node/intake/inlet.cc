@@ -84,11 +84,11 @@ std::string store_shortage_text(const membership& members) {
 
 // A decoded request body. It is created and destroyed on the event loop, but used in the pool.
 struct inlet::decoded {
-  decoded(intake::delivery_terms t, std::atomic<std::uint64_t>& all_texts, std::uint64_t most)
+  decoded(intake::delivery_options t, std::atomic<std::uint64_t>& all_texts, std::uint64_t most)
       : terms(std::move(t)), room(all_texts, most) {}
 
-  intake::delivery_terms terms;
-  intake::room_share room;
+  intake::delivery_options terms;
+  intake::memory_reservation room;
   std::optional<intake::delivery> all;
   std::optional<std::uint64_t> arrival_key;
   result<> outcome;
@@ -146,9 +146,9 @@ env::awaitable<void> inlet::recall_first_arrival(std::uint64_t key, intake::deli
   all.set_first_arrival(first_ms);
 }
 
-intake::delivery_terms inlet::terms_of(const push_source& by, const line_sender& who) {
+intake::delivery_options inlet::terms_of(const push_source& by, const line_sender& who) {
   const dates may_have = dates_now(in_, false);
-  intake::delivery_terms t;
+  intake::delivery_options t;
   t.topic = by.topic;
   t.topics = by.topics;
   t.sender = by.name + "\n" + by.ip;
@@ -211,10 +211,10 @@ result<admitted_sender> inlet::admit(const authorizer::sender& from, std::string
     book().note_refused(by.input, by.id(), why);
     return fail(errc::conflict, std::string(why));
   }
-  const access::principal_ptr& guest = std::get<access::principal_ptr>(found);
-  by.name = guest->name;
-  by.topic = topic_for(*guest, in_.receive_options().topic);
-  line_sender who(in_.environment(), &authorizer_, guest);
+  const access::principal_ptr& client_principal = std::get<access::principal_ptr>(found);
+  by.name = client_principal->name;
+  by.topic = topic_for(*client_principal, in_.receive_options().topic);
+  line_sender who(in_.environment(), &authorizer_, client_principal);
   if (who.may_write(by.topic)) return admitted_sender{std::move(by), std::move(who)};
   constexpr std::string_view why = "you do not have permission to write to this port's topic";
   book().note_refused(by.input, by.id(), why);
@@ -263,16 +263,16 @@ env::awaitable<result<>> inlet::until_may_receive() {
   co_return co_await in_.until_may_read();
 }
 
-api::intake_answer inlet::refuse(const push_source& by, refusal why) {
+api::push_response inlet::refuse(const push_source& by, refusal why) {
   book().note_refused(by.input, by.id(), why.why, why.how);
-  api::intake_answer answer;
+  api::push_response answer;
   answer.status = why.status;
   answer.received_ms = static_cast<std::uint64_t>(unix_ms(in_.environment().clock.now()));
   answer.why = std::move(why.why);
   return answer;
 }
 
-env::awaitable<api::intake_answer> inlet::take(const http::request& r, std::string input,
+env::awaitable<api::push_response> inlet::take(const http::request& r, std::string input,
                                                intake::decoder decode, api::body_release release) {
   line_sender who(in_.environment(), &authorizer_, r.who);
   auto admitted = admit(r, who, input);
@@ -284,7 +284,7 @@ env::awaitable<api::intake_answer> inlet::take(const http::request& r, std::stri
   auto waiting = until_ready(who);
   auto no = co_await std::move(waiting);
   if (no) {
-    api::intake_answer refused = refuse(by, std::move(*no));
+    api::push_response refused = refuse(by, std::move(*no));
     if (refused.status == 429) {
       refused.retry_after = authorizer_.pace_of(by.name).wait(in_.environment().clock.boot());
     }
@@ -292,12 +292,12 @@ env::awaitable<api::intake_answer> inlet::take(const http::request& r, std::stri
   }
   auto taking = take_from(r, who, by, decode, release, until);
   ++open_pushes_;
-  api::intake_answer answer = co_await std::move(taking);
+  api::push_response answer = co_await std::move(taking);
   --open_pushes_;
   co_return answer;
 }
 
-env::awaitable<api::intake_answer> inlet::take_from(const http::request& r, line_sender& who,
+env::awaitable<api::push_response> inlet::take_from(const http::request& r, line_sender& who,
                                                     const push_source& by,
                                                     const intake::decoder& decode,
                                                     const api::body_release& release,
@@ -324,7 +324,7 @@ env::awaitable<api::intake_answer> inlet::take_from(const http::request& r, line
   if (body->outcome) {
     if (auto before = unanswered_.take(key, env.clock.boot())) {
       auto waiting = answer_once_safe(key, by, std::move(*before), release_all, until);
-      api::intake_answer again = co_await std::move(waiting);
+      api::push_response again = co_await std::move(waiting);
       co_return again;
     }
   }
@@ -333,7 +333,7 @@ env::awaitable<api::intake_answer> inlet::take_from(const http::request& r, line
     const error& why = body->outcome.error();
     co_return refuse(by, {status_of(why.code), why.what});
   }
-  api::intake_answer answer;
+  api::push_response answer;
   if (by.topics) {
     answer = topics_.screen(*body->all, who, by.id().shown());
     if (!answer.why.empty()) {
@@ -354,7 +354,7 @@ env::awaitable<api::intake_answer> inlet::take_from(const http::request& r, line
   co_return answer;
 }
 
-env::awaitable<api::intake_answer> inlet::answer_once_safe(hash128 key, const push_source& by,
+env::awaitable<api::push_response> inlet::answer_once_safe(hash128 key, const push_source& by,
                                                            stored what,
                                                            const api::body_release& release,
                                                            boot_time until) {
@@ -394,7 +394,7 @@ env::awaitable<result<>> inlet::release_until_safe(kept_mark mark,
   co_return co_await until_safe(mark);
 }
 
-api::intake_answer inlet::refuse_unreplicated(const push_source& by, std::string reason) {
+api::push_response inlet::refuse_unreplicated(const push_source& by, std::string reason) {
   reported_unreplicated_ = true;
   loss::report(in_.environment(), "pushes_not_replicated", {.values = {{"reason", reason}}});
   return refuse(by, {503, std::move(reason) + "; try again", rejection::unreported});

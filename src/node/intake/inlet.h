@@ -63,7 +63,7 @@ struct push_source {
   std::string name;   // The client's name in the access file. May be empty.
   std::string ip;
   std::string topic;
-  std::optional<topic_template> topics = {};  // See delivery_terms for `topic` and `topics`.
+  std::optional<topic_template> topics = {};  // See delivery_options for `topic` and `topics`.
   credential proof = {};
   std::string port = {};  // See sender_id.
   sender_id id() const { return {ip, proof, name, topics ? "" : topic, port}; }
@@ -91,14 +91,14 @@ class inlet final : public api::intake_service {
   // Loads the requests that arrived shortly before a restart. Call it before accepting any lines.
   env::awaitable<void> open();
 
-  env::awaitable<api::intake_answer> take(const http::request& r, std::string input,
+  env::awaitable<api::push_response> take(const http::request& r, std::string input,
                                           intake::decoder decode,
                                           api::body_release release) override;
 
   // Returns true while an HTTP request that has been accepted is waiting for its response.
   bool has_open_pushes() const { return open_pushes_ > 0; }
 
-  // `exact` is called for each request to set delivery_terms::exact.
+  // `exact` is called for each request to set delivery_options::exact.
   void follow(std::function<bool()> exact) { exact_ = std::move(exact); }
 
   // --- Ports
@@ -108,7 +108,7 @@ class inlet final : public api::intake_service {
   result<admitted_sender> admit(const authorizer::sender& from, std::string input,
                                 std::string client);
   // Returns the settings for one delivery. They include the current time, so use them immediately.
-  intake::delivery_terms terms_of(const push_source& by, const line_sender& who);
+  intake::delivery_options terms_of(const push_source& by, const line_sender& who);
   // Waits until the log has free space and labels can be stored. May fail with `cancelled`.
   env::awaitable<result<>> until_may_read();
   // Like until_may_read(), but waits only briefly for labels, because datagrams would be lost.
@@ -142,7 +142,7 @@ class inlet final : public api::intake_service {
   struct decoded;
   struct stored {
     kept_mark mark;
-    api::intake_answer answer;
+    api::push_response answer;
   };
 
   std::variant<push_source, refusal> admit(const http::request& r, const line_sender& who,
@@ -152,18 +152,18 @@ class inlet final : public api::intake_service {
   // Just after startup, waits briefly until the retention cutoff is known. Without it, the node
   // would replace timestamps that it kept before the restart, and so would not recognise retries.
   env::awaitable<void> until_cutoff_known();
-  env::awaitable<api::intake_answer> take_from(const http::request& r, line_sender& who,
+  env::awaitable<api::push_response> take_from(const http::request& r, line_sender& who,
                                                const push_source& by, const intake::decoder& decode,
                                                const api::body_release& release, boot_time until);
   // Returns the response once the lines are safely stored, or an error if `until` passes first.
-  env::awaitable<api::intake_answer> answer_once_safe(hash128 key, const push_source& by,
+  env::awaitable<api::push_response> answer_once_safe(hash128 key, const push_source& by,
                                                       stored what, const api::body_release& release,
                                                       boot_time until);
   // Like until_safe(), but calls `release` before it waits for replicas.
   env::awaitable<result<>> release_until_safe(kept_mark mark, const api::body_release& release);
   // Rejects a push that requires replicas, and reports this to the loss log.
-  api::intake_answer refuse_unreplicated(const push_source& by, std::string reason);
-  api::intake_answer refuse(const push_source& by, refusal why);
+  api::push_response refuse_unreplicated(const push_source& by, std::string reason);
+  api::push_response refuse(const push_source& by, refusal why);
   kept_mark mark_now(session::promise as) const;
   void add(batch records, kept_mark& to);
   push_source source_of(const http::request& r, std::string input) const;

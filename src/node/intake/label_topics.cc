@@ -10,10 +10,10 @@ constexpr duration label_topics_reported_for = std::chrono::minutes(10);
 
 }  // namespace
 
-api::intake_answer label_topics::screen(intake::delivery& all, const line_sender& who,
+api::push_response label_topics::screen(intake::delivery& all, const line_sender& who,
                                         const std::string& sender) {
   in_use_until_ = in_.environment().clock.boot() + label_topics_reported_for;
-  api::intake_answer answer;
+  api::push_response answer;
   const auto forbidden = all.keep_topics([&who](std::string_view t) { return who.may_write(t); });
   if (forbidden.entries > 0) {
     if (all.accepted() == 0) answer.status = 403;

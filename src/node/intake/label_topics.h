@@ -20,7 +20,7 @@ class label_topics {
   const std::string& usual() const { return usual_; }
   // Removes the streams that `who` may not write, or that exceed the node's topic limit. Sets
   // `status`, `why` and `forbidden` in the result.
-  api::intake_answer screen(intake::delivery& all, const line_sender& who,
+  api::push_response screen(intake::delivery& all, const line_sender& who,
                             const std::string& sender);
   std::vector<api::notice> attention(const new_formats& formats) const;
 

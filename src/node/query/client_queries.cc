@@ -167,7 +167,7 @@ struct client_queries::counting {
   const query& q;
   const api::count_ask& how;
   std::size_t memory;  // The limit for pending matches.
-  question_room& room;
+  query_reservation& room;
   look_back& earlier;
 };
 
@@ -178,7 +178,7 @@ env::awaitable<void> client_queries::answer_histogram(query q, api::count_ask ho
   if (how.asked.fields) q.labels = true;
   const auto pass = co_await slots_.admit_query(out);
   if (!pass) co_return;
-  question_room room(slots_.tables());
+  query_reservation room(slots_.tables());
   const look_back::reader read = [&](const query& asked, match_form as) {
     return matches_.read(asked, std::move(as), pass->bytes(), api::breadth::cluster);
   };

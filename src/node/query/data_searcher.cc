@@ -103,8 +103,9 @@ void data_searcher::prepare_for(const time_histogram& counts) {
   if (counts.accepts(batch_kind::patterns) && st_ != nullptr) st_->log().keep_shapes();
 }
 
-std::unique_ptr<span_supply> data_searcher::supply(const query& q, const pinned_data& p,
-                                                   std::size_t blocks_at_once, batch_sink* sink) {
+std::unique_ptr<block_supplier> data_searcher::supply(const query& q, const pinned_data& p,
+                                                      std::size_t blocks_at_once,
+                                                      batch_sink* sink) {
   const auto on_damaged_filters = [this](const error& e) {
     damaged_filters_.add();
     env_.log.error("cannot read the filters of a segment; searching all of its blocks instead",

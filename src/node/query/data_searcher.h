@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "node/query/pinned_data.h"
-#include "node/query/span_search.h"
+#include "node/query/range_search.h"
 #include "oklog/base/metrics.h"
 
 namespace oklog::node {
@@ -33,8 +33,8 @@ class data_searcher {
                                         std::string name);
 
   // `q`, `p` and `sink` must outlive the result. `sink` may be null.
-  std::unique_ptr<span_supply> supply(const query& q, const pinned_data& p,
-                                      std::size_t blocks_at_once, batch_sink* sink);
+  std::unique_ptr<block_supplier> supply(const query& q, const pinned_data& p,
+                                         std::size_t blocks_at_once, batch_sink* sink);
   std::size_t blocks_at_once() const;  // The most blocks that a search may list at once (rule K23).
   std::size_t context_blocks() const;  // The most blocks to examine for one context line.
   void prepare_for(const time_histogram& counts);  // Call this before counting into `counts`.

@@ -78,7 +78,7 @@ disk_supply::disk_supply(env::environment env, const query& q, const pinned_data
       sink_(sink),
       on_damaged_filters_(std::move(on_damaged_filters)) {}
 
-env::awaitable<std::optional<span_supply::span>> disk_supply::next(const scan_plan& plan) {
+env::awaitable<std::optional<block_supplier::span>> disk_supply::next(const scan_plan& plan) {
   if (next_ == 0) {
     const bool growing = plan.uses(shortcut::growing_ranges);
     parts_ = divide_time(plan.q, pinned_.stored.segments, blocks_at_once_, growing);

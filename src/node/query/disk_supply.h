@@ -4,14 +4,14 @@
 #include <functional>
 #include <vector>
 
+#include "node/query/block_supplier.h"
 #include "node/query/own_part.h"
 #include "node/query/pinned_data.h"
-#include "node/query/span_supply.h"
 #include "oklog/store/select.h"
 
 namespace oklog::node {
 
-class disk_supply final : public span_supply {
+class disk_supply final : public block_supplier {
  public:
   using damage_report = std::function<void(const error&)>;
 

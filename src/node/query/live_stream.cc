@@ -5,7 +5,7 @@
 
 #include "node/query/old_hours.h"
 #include "node/query/send_matches.h"
-#include "oklog/query/batch_sieve.h"
+#include "oklog/query/batch_prefilter.h"
 
 namespace oklog::node {
 

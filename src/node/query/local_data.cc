@@ -272,7 +272,7 @@ class local_data::reader final : public match_source {
   const std::size_t memory_;
   const api::breadth breadth_;
   pinned_data pinned_;
-  std::optional<span_search> search_;
+  std::optional<range_search> search_;
   std::optional<context_writer> context_;
   bool context_busy_ = false;  // The context writer has more output, even without new matches.
 };

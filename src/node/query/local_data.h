@@ -7,7 +7,7 @@
 
 #include "node/cluster/membership.h"
 #include "node/ingest/ingester.h"
-#include "node/query/holdings_poller.h"
+#include "node/query/backlog_poller.h"
 #include "node/query/match_source.h"
 #include "node/query/own_part.h"
 #include "node/query/pinned_data.h"
@@ -74,7 +74,7 @@ class local_data final : public own_parts {
   // REQUIRES: the node has a store.
   storer& store() { return *st_; }
   // The caller must start the poller's run() together with the node's other loops.
-  holdings_poller& holdings() { return holdings_; }
+  backlog_poller& holdings() { return holdings_; }
 
  private:
   class reader;
@@ -87,7 +87,7 @@ class local_data final : public own_parts {
   ingester* in_;
   storer* st_;
   const membership& members_;
-  holdings_poller holdings_;
+  backlog_poller holdings_;
   std::unique_ptr<data_searcher> searcher_;
   std::shared_ptr<old_hours> bucket_;
   known_erasures erasures_;

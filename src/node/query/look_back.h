@@ -19,7 +19,7 @@ class look_back {
   using reader = std::function<std::unique_ptr<match_source>(const query&, match_form)>;
 
   // `room` must outlive this object.
-  look_back(env::environment env, reader read, question_room& room)
+  look_back(env::environment env, reader read, query_reservation& room)
       : env_(env), read_(std::move(read)), room_(room) {}
 
   // Returns the ID of the first line on disk that is in the topics of `q` and meets the condition.
@@ -32,7 +32,7 @@ class look_back {
  private:
   env::environment env_;
   reader read_;
-  question_room& room_;
+  query_reservation& room_;
 };
 
 }  // namespace oklog::node

@@ -88,7 +88,7 @@ env::awaitable<result<answer_summary>> match_sender::send() {
   scan_options options = options_;
   options.as_records = true;
   options.unread_apart = stored_ != nullptr;
-  span_search search(env_, q, supply_(q), std::move(options), nullptr, &to_);
+  range_search search(env_, q, supply_(q), std::move(options), nullptr, &to_);
   while (!search.done()) {
     CO_TRY(co_await search.begin_span());
     CO_TRY(co_await send_span(search));
@@ -102,7 +102,7 @@ env::awaitable<result<answer_summary>> match_sender::send() {
   co_return std::move(all);
 }
 
-env::awaitable<result<>> match_sender::send_span(span_search& search) {
+env::awaitable<result<>> match_sender::send_span(range_search& search) {
   scan& from = *search.current();
   std::optional<unread_parts> parts;
   if (stored_ != nullptr) parts.emplace(*stored_, from.order());
@@ -146,7 +146,7 @@ env::awaitable<result<std::optional<answer_summary>>> match_sender::send_sums() 
   time_histogram counts(what_.sums->axis, std::move(asked));
   scan_options options = options_;
   options.on_unread = {};
-  span_search search(env_, q, supply_(q), std::move(options), &counts, &to_);
+  range_search search(env_, q, supply_(q), std::move(options), &counts, &to_);
   table_charge charge(what_.memory);
   if (what_.by && !charge.reserve()) co_return std::nullopt;
   bool fits = true;
@@ -179,7 +179,7 @@ env::awaitable<result<std::optional<answer_summary>>> match_sender::send_sums() 
 }
 
 // Runs a counting scan until it finishes or its totals can no longer be used.
-env::awaitable<result<>> match_sender::count_span(span_search& search,
+env::awaitable<result<>> match_sender::count_span(range_search& search,
                                                   const std::function<bool()>& has_room) {
   const scan& from = *search.current();
   const auto needs_help = [&] { return stored_ != nullptr && !from.covered().missing.empty(); };

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "node/query/own_part.h"
-#include "node/query/span_search.h"
+#include "node/query/range_search.h"
 #include "oklog/store/store_log.h"
 
 namespace oklog::node {
@@ -21,8 +21,8 @@ class match_sender {
 
  private:
   env::awaitable<result<std::optional<answer_summary>>> send_sums();
-  env::awaitable<result<>> count_span(span_search& search, const std::function<bool()>& has_room);
-  env::awaitable<result<>> send_span(span_search& search);
+  env::awaitable<result<>> count_span(range_search& search, const std::function<bool()>& has_room);
+  env::awaitable<result<>> send_span(range_search& search);
 
   env::environment env_;
   const api::part_ask& what_;

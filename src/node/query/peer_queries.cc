@@ -6,7 +6,7 @@
 #include "node/query/late_filter.h"
 #include "oklog/env/event.h"
 #include "oklog/env/task_group.h"
-#include "oklog/query/batch_sieve.h"
+#include "oklog/query/batch_prefilter.h"
 #include "oklog/query/series_question.h"
 #include "oklog/query/shape.h"
 #include "oklog/store/context.h"

@@ -8,7 +8,7 @@
 
 #include "node/query/request_planner.h"
 #include "node/query/store_round.h"
-#include "oklog/api/part_terms.h"
+#include "oklog/api/peer_compatibility.h"
 #include "oklog/store/answer_merge.h"
 
 namespace oklog::node {
@@ -44,7 +44,7 @@ struct source_progress {
   bool responded = false;
   answer_summary summary;  // This comes from the first frame until the last frame replaces it.
   query_stats estimate;
-  api::part_terms terms;
+  api::peer_compatibility terms;
   id_stretches queued;  // In a count, these ranges cover an ingester's matches (rule L11).
   bool sent_blocks = false;
   std::optional<ulid> summed;  // The source has counted all its matches before this ID.

@@ -23,7 +23,7 @@ class rule_writer final : public stream_writer {
 
   env::awaitable<result<>> begin(const coverage& covered, const query_stats& stats,
                                  duration) override {
-    rule_piece piece;
+    rule_chunk piece;
     piece.said = answer_summary{covered, stats};
     co_return co_await take_(piece);
   }
@@ -60,7 +60,7 @@ env::awaitable<result<>> rule_writer::write(std::string_view frames) {
     CO_TRY_LET(const auto frame, reader.next());
     if (!frame) co_return result<>{};
     if (frame->kind == api::part_kind::begun) continue;
-    rule_piece piece;
+    rule_chunk piece;
     if (frame->kind == api::part_kind::block) {
       const auto decode = [&] { return decode_block(frame->bytes, text_check::frame); };
       CO_TRY_LET(piece.records, co_await env::offload(loop_, decode, on_));

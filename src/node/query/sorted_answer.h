@@ -26,7 +26,7 @@ class sorted_answer {
 
   const env::clock& clock_;
   const match_sources& sources_;
-  question_room room_;
+  query_reservation room_;
   const std::size_t memory_;
   answer_writer& to_;
   time_histogram ranking_;

@@ -33,12 +33,12 @@ void table_charge::clear() {
   if (memory_) memory_->recharge(std::exchange(charged_, 0), 0);
 }
 
-count_question question_room::charged(count_question asked) const {
+count_question query_reservation::charged(count_question asked) const {
   asked.memory = all_.memory_;
   return asked;
 }
 
-env::awaitable<bool> question_room::start() {
+env::awaitable<bool> query_reservation::start() {
   if (start_.try_take()) co_return true;
   auto waiting = start_.wait();
   const result<> waited = co_await env::with_timeout(all_.loop_, table_start_wait,
@@ -46,13 +46,13 @@ env::awaitable<bool> question_room::start() {
   co_return waited.has_value();
 }
 
-bool question_room::fits(const time_histogram& counts, const time_histogram* pending) {
+bool query_reservation::fits(const time_histogram& counts, const time_histogram* pending) {
   const bool room = charge_.set(counts, pending) || beyond_.try_take();
   if (room) start_.give_back();
   return room;
 }
 
-env::awaitable<result<>> question_room::wait() {
+env::awaitable<result<>> query_reservation::wait() {
   charge_.clear();
   start_.give_back();
   auto waiting = beyond_.wait();

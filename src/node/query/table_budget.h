@@ -29,7 +29,7 @@ class table_budget {
   const std::shared_ptr<table_memory>& memory() const { return memory_; }
 
  private:
-  friend class question_room;
+  friend class query_reservation;
   env::scheduler& loop_;
   std::shared_ptr<table_memory> memory_;
   turns beyond_;
@@ -59,10 +59,10 @@ class table_charge {
 };
 
 // Like table_charge, but for a client's query, which may exceed the budget.
-class question_room {
+class query_reservation {
  public:
   // `all` must outlive this object.
-  explicit question_room(table_budget& all)
+  explicit query_reservation(table_budget& all)
       : all_(all), charge_(all.memory_), beyond_(all.beyond_), start_(all.starts_) {}
 
   // Returns a copy of `asked` whose scans are also charged to the budget.

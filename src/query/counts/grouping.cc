@@ -9,7 +9,7 @@
 #include "oklog/query/field_condition.h"
 #include "oklog/query/line_groups.h"
 #include "oklog/query/shape_table.h"
-#include "query/counts/array_places.h"
+#include "query/counts/array_positions.h"
 
 namespace oklog {
 namespace {
@@ -214,7 +214,7 @@ std::string_view group_reader::read(const record_origin& origin, std::string_vie
 
 void group_reader::append_places(const record_origin& origin, std::string_view text) {
   constexpr std::size_t bytes_max = std::size_t{1} << 20;
-  array_places places(text);
+  array_positions places(text);
   for (std::size_t i = 0; i < by_.asked_.size(); ++i) {
     const field_name& name = by_.asked_[i];
     const bool is_stated = name.asks_text() && !name.is_pattern() && name.extracted() == nullptr &&
@@ -291,14 +291,14 @@ std::span<const std::vector<std::string_view>> group_reader::split(std::string_v
   return found_;
 }
 
-line_shape group_reader::read_shape(const record_origin& origin, std::string_view text) {
+masked_line group_reader::read_shape(const record_origin& origin, std::string_view text) {
   std::optional<line_level> level = level_of_stream(origin);
   const field_name& asked = by_.asked_.back();
   if (!level && (asked.format_for(origin.labels) != nullptr ||
                  (origin.labels != nullptr && has_column(*origin.labels, "level")))) {
     level = level_in(fields_.find(asked, origin, text));
   }
-  line_shape shape = fields_.shape(text);
+  masked_line shape = fields_.shape(text);
   shape.level = level.value_or(shape.level);
   return shape;
 }

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "oklog/base/text.h"
-#include "query/counts/array_places.h"
+#include "query/counts/array_positions.h"
 
 namespace oklog {
 namespace {

@@ -43,7 +43,7 @@ series_sampler& series_counts::sampler() {
 
 void series_counts::add(const record_view& r, std::optional<line_level> level) {
   const std::uint32_t span = spans_.span_of(r.id);
-  if (span == span_cursor::no_span) return;
+  if (span == interval_cursor::no_span) return;
   const std::optional<series_sample> sample = sampler().sample_of(r, level);
   if (sample) add_sample(*sample, r.id, span, r.labels != nullptr);
 }
@@ -75,7 +75,7 @@ void series_counts::add_samples(const sample_batch& batch) {
 
 std::string_view series_counts::stand_in(const record_view& r) {
   std::optional<series_sample> sample;
-  if (spans_.span_of(r.id) != span_cursor::no_span) sample = sampler().sample_of(r, {});
+  if (spans_.span_of(r.id) != interval_cursor::no_span) sample = sampler().sample_of(r, {});
   const stand_in_kind kind = kind_of_sample(sample);
   stand_in_.clear();
   put_int(stand_in_, xxh3_64(r.text));
@@ -92,7 +92,7 @@ std::string_view series_counts::stand_in(const record_view& r) {
 void series_counts::add_stand_in(const counted_line& line) {
   const record_view& r = line.record;
   const std::uint32_t span = spans_.span_of(r.id);
-  if (span == span_cursor::no_span || !is_new(r)) return;
+  if (span == interval_cursor::no_span || !is_new(r)) return;
   bytes_reader in(r.text);
   (void)in.take_int<std::uint64_t>();
   const auto lacks = in.take_int<std::uint8_t>();

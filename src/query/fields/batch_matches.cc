@@ -2,7 +2,7 @@
 #include <iterator>
 #include <map>
 
-#include "oklog/query/batch_sieve.h"
+#include "oklog/query/batch_prefilter.h"
 
 namespace oklog {
 namespace {

@@ -22,7 +22,7 @@
 #include "query/fields/spaced_number.h"
 #include "query/match/atoms.h"
 #include "query/match/regexes.h"
-#include "query/shapes/pattern_set.h"
+#include "query/patterns/pattern_set.h"
 
 namespace oklog {
 

@@ -108,7 +108,7 @@ void field_members::list_names(std::size_t first, std::size_t end, bool in_array
 // Marks the members in [first, end) of one object that a later member with the same name overrides.
 // Returns an empty vector if there are none.
 std::vector<bool> field_members::hidden_members(std::size_t first, std::size_t end) {
-  name_sieve sieve;
+  name_bloom_filter sieve;
   bool any = false;
   for (std::size_t i = first; i < end && !any; i = json_[i].next)
     any = sieve.seen(name_of(json_[i]));

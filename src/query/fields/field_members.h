@@ -16,7 +16,7 @@ namespace oklog {
 
 // A small Bloom filter that rules out repeated names in one pass. It can be small because a line
 // typically has a few dozen names and rarely repeats one.
-class name_sieve {
+class name_bloom_filter {
  public:
   // Adds the name, and returns true if it may have been added before.
   bool seen(std::string_view name) {

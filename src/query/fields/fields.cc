@@ -26,8 +26,8 @@
 #include "query/fields/line_fields.h"
 #include "query/fields/loose_json.h"
 #include "query/match/line_text.h"
-#include "query/shapes/line_shaper.h"
-#include "query/shapes/pattern_set.h"
+#include "query/patterns/line_masker.h"
+#include "query/patterns/pattern_set.h"
 
 namespace oklog {
 
@@ -180,12 +180,12 @@ struct field_reader::buffers {
   std::vector<std::string_view> values;
   field_list fields;
   std::string extracted;
-  line_shaper shaper;
+  line_masker shaper;
   std::string shaped_text;  // Caches the last line, since several conditions may need its pattern.
   std::string shape;
 
   // An entry has the pattern that its message would have without the lines above it.
-  line_shape read_shape(std::string_view text) {
+  masked_line read_shape(std::string_view text) {
     const std::size_t heading = entry_heading_size(text);
     if (heading == 0) return read_shape_from_top(text);
     read(text);
@@ -195,7 +195,7 @@ struct field_reader::buffers {
 
   // Pattern IDs are stored in segments, links and alerts. To keep those IDs valid, a pattern's text
   // contains the level that the line had under the earlier rules.
-  line_shape read_shape_from_top(std::string_view text) {
+  masked_line read_shape_from_top(std::string_view text) {
     read(text);
     const auto [current, earlier] = added_formats::with_and_without([&] { return level(text); });
     const std::optional<std::string> bare = without_sent_level(text);
@@ -424,7 +424,7 @@ std::span<const text_field> field_reader::all(std::string_view text, const label
   return b_->fields.all();
 }
 
-field_survey field_reader::survey(std::string_view text) {
+field_name_lister field_reader::survey(std::string_view text) {
   b_->read(text);
   b_->fields.clear();
   const std::size_t own = b_->of_line.survey(b_->fields);
@@ -434,7 +434,7 @@ field_survey field_reader::survey(std::string_view text) {
           !b_->fields.full(), b_->line.mended(), b_->line.unmended()};
 }
 
-field_survey field_reader::survey_wrapped(const wrapped_line& wrapped) {
+field_name_lister field_reader::survey_wrapped(const wrapped_line& wrapped) {
   b_->texts.clear();
   b_->fields.clear();
   b_->of_line.survey_in(wrapped, b_->fields);
@@ -452,7 +452,7 @@ line_level field_reader::surveyed_level(std::string_view text) {
   return b_->level(text);
 }
 
-line_shape field_reader::shape(std::string_view text) {
+masked_line field_reader::shape(std::string_view text) {
   return b_->read_shape(text);
 }
 

@@ -35,7 +35,7 @@ std::string without_cef_escapes(std::string_view text) {
 // Removes the fields in [first, end) whose name occurs again later. Also removes the fields before
 // `first` whose name occurs in that range.
 void hide_repeated_fields(field_list& fields, std::size_t first, std::size_t end) {
-  name_sieve sieve;
+  name_bloom_filter sieve;
   bool any = false;
   for (const text_field& f : fields.all()) any |= sieve.seen(f.name);
   if (!any) return;

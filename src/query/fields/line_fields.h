@@ -33,7 +33,8 @@ class line_fields {
 
   // Overwrites `out`. An embedded field is named WRAPPER.NAME only if NAME is already in use.
   void list(field_list& out);
-  // These append the names for a `field_survey`. survey() returns where the line's own names end.
+  // These append the names for a `field_name_lister`. survey() returns where the line's own names
+  // end.
   std::size_t survey(field_list& out);
   void survey_in(const wrapped_line& wrapped, field_list& out);
   // Like find_own(), but reuses the work of survey(), which must have been called for this line.

@@ -53,26 +53,26 @@ class csv_rows {
   std::size_t line_;
 };
 
-struct column_place {
+struct csv_column_spec {
   char separator = ',';
   std::size_t number = 0;
 };
 
-std::optional<column_place> find_in_header(std::string_view header, const std::string& name) {
+std::optional<csv_column_spec> find_in_header(std::string_view header, const std::string& name) {
   const char separator = csv_separator_of(header);
-  std::optional<column_place> place;
+  std::optional<csv_column_spec> place;
   (void)csv_rows(header, separator, 1).read([&](std::size_t number, const std::string& cell) {
-    if (!place && fold_ascii(trim(cell)) == name) place = column_place{separator, number};
+    if (!place && fold_ascii(trim(cell)) == name) place = csv_column_spec{separator, number};
   });
   return place;
 }
 
 // Consumes everything before the first data row, and adds the number of those lines to `line`.
-result<column_place> take_header(std::string_view& text, const std::string& column,
-                                 std::size_t& line) {
+result<csv_column_spec> take_header(std::string_view& text, const std::string& column,
+                                    std::size_t& line) {
   const std::size_t number = parse_number<std::size_t>(column).value_or(0);
   const std::string name = fold_ascii(trim(column));
-  std::optional<column_place> in_comment;
+  std::optional<csv_column_spec> in_comment;
   for (; !text.empty(); ++line) {
     const std::string_view from_here = text;
     const std::string_view row = trim(take_until(text, '\n'), " \r");
@@ -87,12 +87,12 @@ result<column_place> take_header(std::string_view& text, const std::string& colu
       return *place;
     }
     text = from_here;
-    if (number > 0) return column_place{csv_separator_of(row), number - 1};
+    if (number > 0) return csv_column_spec{csv_separator_of(row), number - 1};
     if (in_comment) return *in_comment;
     return fail(errc::invalid, "there is no column \"" + excerpt(column, 60) +
                                    "\"; the first row is: " + excerpt(row));
   }
-  return column_place();
+  return csv_column_spec();
 }
 
 }  // namespace
@@ -100,7 +100,7 @@ result<column_place> take_header(std::string_view& text, const std::string& colu
 result<> read_list_column(std::string_view text, const std::string& column,
                           const list_cell_taker& take) {
   std::size_t line = 1;
-  TRY_LET(const column_place place, take_header(text, column, line));
+  TRY_LET(const csv_column_spec place, take_header(text, column, line));
   csv_rows rows(text, place.separator, line);
   std::string wanted;
   while (rows.find_row()) {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "oklog/columns/encoder.h"
-#include "store/scan/block_shapes.h"
+#include "store/scan/block_pattern_counts.h"
 #include "store/scan/columns/template_shapes.h"
 
 namespace oklog {
@@ -25,17 +25,17 @@ result<std::optional<std::string>> shapes_by_template(const encoded_block& block
 }
 
 block_patterns count_block_patterns(std::string_view encoded, const batch& records) {
-  std::vector<line_shape> shapes;
-  const std::vector<std::uint32_t> of_line = block_shapes(encoded).list(shapes);
+  std::vector<masked_line> shapes;
+  const std::vector<std::uint32_t> of_line = block_pattern_counts(encoded).list(shapes);
   block_patterns patterns;
   // The first shape stands for excluded lines, and there are none.
-  for (const line_shape& shape : std::span(shapes).subspan(1)) {
+  for (const masked_line& shape : std::span(shapes).subspan(1)) {
     patterns.rows.push_back({id_of_shape(shape.text), std::string(shape.text)});
     patterns.rows.back().counts.resize(1);
   }
   auto number = of_line.begin();
   records.for_each([&](const record_view& r) {
-    shape_row& row = patterns.rows[*number - 1];
+    pattern_count_row& row = patterns.rows[*number - 1];
     row.count(0, 1);
     row.note(r.id, r.id, shapes[*number++].level, {});
   });
@@ -50,13 +50,13 @@ result<block_patterns> patterns_of_block(const encoded_block& block, const batch
   if (!disabled.has(shortcut::template_patterns)) {
     TRY_LET(encoded, shapes_by_template(block, records));
   }
-  if (!encoded) encoded = block_shapes::encode(records);
+  if (!encoded) encoded = block_pattern_counts::encode(records);
   return count_block_patterns(*encoded, records);
 }
 
 void shape_collector::add(const block_patterns& patterns) {
   if (!wants_more()) return;
-  for (const shape_row& row : patterns.rows) shapes_.add_row(row);
+  for (const pattern_count_row& row : patterns.rows) shapes_.add_row(row);
 }
 
 void shape_collector::finish(store_segment_writer& writer) {
@@ -74,7 +74,7 @@ result<shape_table> read_kept_shapes(const store_segment& segment) {
   shape_table shapes(1, kept_shapes_max);
   const bool valid = shapes.unpack(in) && in.at_end();
   std::uint64_t lines = 0;
-  for (const shape_row& row : shapes.rows()) lines += row.lines;
+  for (const pattern_count_row& row : shapes.rows()) lines += row.lines;
   if (valid && lines == segment.footer.digest.count) return shapes;
   return fail(errc::corruption, segment.file->path + ": the pattern table is invalid");
 }

@@ -18,7 +18,7 @@ inline constexpr std::size_t kept_shapes_max = 4096;
 
 // The unmerged patterns of one block, in the order in which they first occur.
 struct block_patterns {
-  std::vector<shape_row> rows;
+  std::vector<pattern_count_row> rows;
 };
 
 // Computes the patterns of `block`, which holds `records`. Several threads may call this at once.

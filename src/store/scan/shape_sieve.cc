@@ -12,7 +12,7 @@ result<block_set> blocks_by_kept_shapes(const sought_shapes& sought, const store
                                         const block_set& candidates) {
   TRY_LET(const shape_table kept, read_kept_shapes(segment));
   block_set possible(candidates.blocks());
-  for (const shape_row& row : kept.rows()) {
+  for (const pattern_count_row& row : kept.rows()) {
     if (!sought.concerns(row)) continue;
     candidates.for_each([&](std::size_t i) {
       const block_header& block = segment.footer.blocks[i].header;

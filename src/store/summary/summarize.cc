@@ -139,7 +139,7 @@ class block_census {
   // Adds all fields of the line except its level.
   void add_line(std::string_view text, line_group* group = nullptr) {
     ++line_;
-    const field_survey survey = in_.text.survey(text);
+    const field_name_lister survey = in_.text.survey(text);
     if (group != nullptr) locator_.use(text, survey);
     note_unknown(survey);
     for (auto field = survey.own.rbegin(); field != survey.own.rend(); ++field) {
@@ -170,7 +170,7 @@ class block_census {
     }
   }
 
-  void note_unknown(const field_survey& survey) {
+  void note_unknown(const field_name_lister& survey) {
     complete_ = complete_ && survey.complete;
     for (const text_field& field : survey.wrapped) {
       counted_name* const one = find(field.name);
@@ -191,14 +191,14 @@ class block_census {
   }
 
   result<> add_part(const field_part& part, value_census& values) {
-    if (part.repeats || part.shape == field_shape::no_value) {
+    if (part.repeats || part.shape == field_layout::no_value) {
       values.give_up();
-    } else if (part.shape == field_shape::coded) {
+    } else if (part.shape == field_layout::coded) {
       TRY_LET(const auto entries, in_.field.entries(part));
       for (const field_entry& entry : entries) {
         if (!entry.missing && entry.count > 0) values.add(entry.text, entry.count);
       }
-    } else if (part.shape == field_shape::integers) {
+    } else if (part.shape == field_layout::integers) {
       TRY_LET(const auto integers, in_.field.integers(part));
       values.add(integers, *part.form);
     } else {

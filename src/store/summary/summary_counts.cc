@@ -16,7 +16,7 @@ std::optional<decline_reason> why_not_countable(const query& q, const histogram_
   return std::nullopt;
 }
 
-std::optional<decline_reason> summary_counter::count(const judged_lines& block,
+std::optional<decline_reason> summary_counter::count(const summary_selection& block,
                                                      const stream_list& streams,
                                                      std::string_view topic, std::uint32_t span,
                                                      group_counter& out) {
@@ -39,7 +39,7 @@ std::optional<decline_reason> summary_counter::count(const judged_lines& block,
   return std::nullopt;
 }
 
-bool summary_counter::divide_by_streams(const judged_lines& all) {
+bool summary_counter::divide_by_streams(const summary_selection& all) {
   const summary_page* const page = judge_.page_of(summary_of_streams);
   if (page == nullptr || page->of(all.block).lines != all.records) return false;
   return std::ranges::all_of(page->of(all.block).shares, [&](const summary_page::share& share) {
@@ -49,7 +49,7 @@ bool summary_counter::divide_by_streams(const judged_lines& all) {
   });
 }
 
-bool summary_counter::divide_by_values(const stream_kind& kind, judged_lines some) {
+bool summary_counter::divide_by_values(const stream_kind& kind, summary_selection some) {
   rows_.clear();
   const summary_page::entry& entry = some.page->of(some.block);
   if (entry.shares.empty() || entry.lines > some.records) return false;
@@ -61,7 +61,7 @@ bool summary_counter::divide_by_values(const stream_kind& kind, judged_lines som
 }
 
 // Returns false if the query might match or group these lines differently from each other.
-bool summary_counter::add_row(const stream_kind& kind, const judged_lines& some,
+bool summary_counter::add_row(const stream_kind& kind, const summary_selection& some,
                               std::uint64_t lines) {
   const truth holds = judge_.holds(kind, some);
   if (holds != truth::yes) return holds == truth::no;
@@ -69,10 +69,10 @@ bool summary_counter::add_row(const stream_kind& kind, const judged_lines& some,
   for (std::size_t i = 0; i < kind.groups.size(); ++i) {
     const bool from_text = (kind.from_text >> i & 1) != 0;
     const summary_page* const page = from_text ? judge_.page_of(by_->asked()[i]) : nullptr;
-    const auto value = from_text ? some.value_on(page) : judged_lines::lacking;
+    const auto value = from_text ? some.value_on(page) : summary_selection::lacking;
     if (!value) return false;
     const std::size_t before = groups_.size();
-    if (*value == judged_lines::lacking) {
+    if (*value == summary_selection::lacking) {
       groups_ += kind.groups[i];
     } else {
       append_values(groups_, {&page->values()[*value], 1});

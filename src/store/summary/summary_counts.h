@@ -28,7 +28,7 @@ class summary_counter {
       : by_(plan.empty.fields().get()), judge_(judge), streams_(streams) {}
 
   // Adds the block's matches to `out`, or returns the reason why the block has to be opened.
-  std::optional<decline_reason> count(const judged_lines& block, const stream_list& streams,
+  std::optional<decline_reason> count(const summary_selection& block, const stream_list& streams,
                                       std::string_view topic, std::uint32_t span,
                                       group_counter& out);
 
@@ -39,9 +39,9 @@ class summary_counter {
     std::uint64_t lines;
   };
 
-  bool divide_by_streams(const judged_lines& all);
-  bool divide_by_values(const stream_kind& kind, judged_lines some);
-  bool add_row(const stream_kind& kind, const judged_lines& some, std::uint64_t lines);
+  bool divide_by_streams(const summary_selection& all);
+  bool divide_by_values(const stream_kind& kind, summary_selection some);
+  bool add_row(const stream_kind& kind, const summary_selection& some, std::uint64_t lines);
 
   const grouping* by_;
   summary_judge& judge_;

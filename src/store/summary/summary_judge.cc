@@ -35,10 +35,11 @@ bool may_have_page(const field_name& name) {
 bool lacks_field(const block_ref& ref, const field_name& name) {
   if (!may_have_page(name)) return false;
   const summary_page_ptr page = find_summary_page(ref.summaries.get(), name.name());
-  return judged_lines{ref.number, ref.records}.value_on(page.get()) == judged_lines::lacking;
+  return summary_selection{ref.number, ref.records}.value_on(page.get()) ==
+         summary_selection::lacking;
 }
 
-std::optional<std::uint32_t> judged_lines::value_on(const summary_page* asked) const {
+std::optional<std::uint32_t> summary_selection::value_on(const summary_page* asked) const {
   if (asked == nullptr) return std::nullopt;
   if (asked == page) return value;
   const summary_page::entry& entry = asked->of(block);
@@ -83,7 +84,7 @@ const summary_page* summary_judge::page_of(std::string_view name) {
   return at->second.get();
 }
 
-truth summary_judge::holds(const stream_kind& kind, const judged_lines& lines) {
+truth summary_judge::holds(const stream_kind& kind, const summary_selection& lines) {
   if (kind.of.is == wanted::no) return truth::no;
   if (kind.opaque) return truth::unknown;
   bool all = kind.of.is == wanted::yes;
@@ -114,13 +115,14 @@ truth summary_judge::test::of_value(std::uint32_t value) {
   return known;
 }
 
-truth summary_judge::judge(std::size_t number, const stream_kind& kind, const judged_lines& lines) {
+truth summary_judge::judge(std::size_t number, const stream_kind& kind,
+                           const summary_selection& lines) {
   test& t = tests_[number];
   if (!t.page) t.page = t.condition != nullptr ? page_of(t.condition->name()) : nullptr;
   if (*t.page == nullptr) return truth::unknown;
   const truth if_lacking = kind.if_lacking[number];
   if (const auto value = lines.value_on(*t.page))
-    return *value == judged_lines::lacking ? if_lacking : t.of_value(*value);
+    return *value == summary_selection::lacking ? if_lacking : t.of_value(*value);
   const summary_page::entry& entry = (*t.page)->of(lines.block);
   truth of_all = truth::unknown;
   if (entry.kind == summary_kind::listed) {

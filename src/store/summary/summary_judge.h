@@ -22,7 +22,7 @@ bool may_have_page(const field_name& name);
 bool lacks_field(const block_ref& ref, const field_name& name);
 
 // Selects all lines of a block, or only the lines in which one summarized field has a given value.
-struct judged_lines {
+struct summary_selection {
   static constexpr std::uint32_t lacking = UINT32_MAX;  // Marks lines that lack the field.
 
   std::size_t block = 0;
@@ -44,7 +44,7 @@ class summary_judge {
   void set_file(std::shared_ptr<const file_summaries> summaries);
 
   // Returns `yes` if all of these lines meet the query's conditions, and `no` if none of them does.
-  truth holds(const stream_kind& kind, const judged_lines& lines);
+  truth holds(const stream_kind& kind, const summary_selection& lines);
 
   // Returns null if there is no summary information about the field.
   const summary_page* page_of(const field_name& name);
@@ -61,7 +61,7 @@ class summary_judge {
     truth of_value(std::uint32_t value);
   };
 
-  truth judge(std::size_t number, const stream_kind& kind, const judged_lines& lines);
+  truth judge(std::size_t number, const stream_kind& kind, const summary_selection& lines);
 
   const query& q_;
   std::shared_ptr<const file_summaries> summaries_;

@@ -19,7 +19,7 @@ void list_digit_offsets(std::string_view text, std::vector<std::uint32_t>& out) 
 
 }  // namespace
 
-void value_locator::use(std::string_view line, const field_survey& survey) {
+void value_locator::use(std::string_view line, const field_name_lister& survey) {
   line_ = line;
   mended_ = survey.mended;
   unmended_ = survey.unmended;

@@ -20,7 +20,7 @@ class value_locator {
   }
 
   // REQUIRES: `survey` describes `line`, which has no numeric escapes such as \x41.
-  void use(std::string_view line, const field_survey& survey);
+  void use(std::string_view line, const field_name_lister& survey);
   // Returns nullopt if the value is not written verbatim. REQUIRES: the value contains a digit.
   std::optional<std::size_t> offset_of(std::string_view value);
 

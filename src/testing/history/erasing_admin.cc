@@ -194,7 +194,7 @@ env::awaitable<void> erasing_admin::erase(fault_event e) {
 
 // Receipts
 
-std::optional<std::size_t> erasing_admin::node_of(const api::place_receipt& place) const {
+std::optional<std::size_t> erasing_admin::node_of(const api::location_receipt& place) const {
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     const std::string& home = cluster::has_store(nodes_.role(i)) ? store_dir : ingest_dir;
     if (id_of(nodes_.host(i).stored(), home) == format(place.node)) return i;
@@ -206,7 +206,7 @@ std::optional<std::size_t> erasing_admin::node_of(const api::place_receipt& plac
 // ended, unresponsive nodes count as clean, because the data that they received since is unknown.
 void erasing_admin::check_receipt(const api::erase_receipt& r, std::size_t asked, std::size_t node,
                                   const erased_remains::files& had) {
-  const auto is_it = [&](const api::place_receipt& place) { return node_of(place) == node; };
+  const auto is_it = [&](const api::location_receipt& place) { return node_of(place) == node; };
   const auto place = std::ranges::find_if(r.nodes, is_it);
   const bool named = place != r.nodes.end();
   const auto of_former_stores = [](const std::string& sentence) {
@@ -255,7 +255,7 @@ void erasing_admin::remove_obstacles(const api::erase_receipt& r) {
   if (r.bucket) {
     for (const std::string& obstacle : r.bucket->obstacles) objects_.delete_damaged(obstacle);
   }
-  for (const api::place_receipt& place : r.nodes) {
+  for (const api::location_receipt& place : r.nodes) {
     const auto node = node_of(place);
     if (!node || place.obstacles.empty()) continue;
     sim::disk& d = nodes_.host(*node).stored();

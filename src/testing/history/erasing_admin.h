@@ -39,7 +39,7 @@ class erasing_admin {
   void check_receipt(const api::erase_receipt& r, std::size_t asked, std::size_t node,
                      const erased_remains::files& had);
   void remove_obstacles(const api::erase_receipt& r);
-  std::optional<std::size_t> node_of(const api::place_receipt& place) const;
+  std::optional<std::size_t> node_of(const api::location_receipt& place) const;
   bool is_running_store(std::size_t i) const;
 
   sim::world& world_;

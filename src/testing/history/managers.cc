@@ -189,7 +189,7 @@ env::awaitable<void> managers::write_for_ever() {
 // An agent may still use a document version that was lost with the only disk that held it. Call
 // this function repeatedly to write new versions until the cluster's version exceeds the agent's.
 env::awaitable<bool> managers::outdo(document::title of, document::version known) {
-  document::shelf all;
+  document::document_set all;
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     if (const auto some = read_documents(i)) all.merge(*some);
   }
@@ -257,13 +257,13 @@ std::optional<managers::known_agent> managers::read_memory(std::size_t i) const 
   return known_agent{j.value("id", ""), std::move(*known)};
 }
 
-std::optional<document::shelf> managers::read_documents(std::size_t node) const {
+std::optional<document::document_set> managers::read_documents(std::size_t node) const {
   const node::config& c = plan_.settings;
   const bool stores = cluster::has_store(nodes_.role(node));
   const std::string path = (stores ? c.st.log.path : c.in.path) + "/documents.json";
   const auto text = nodes_.host(node).stored().contents(path);
-  if (!text) return document::shelf();
-  auto all = document::shelf::parse(*text);
+  if (!text) return document::document_set();
+  auto all = document::document_set::parse(*text);
   if (!all) return std::nullopt;
   return std::move(*all);
 }
@@ -278,7 +278,7 @@ void managers::judge_texts(const known_agent& a) {
   }
 }
 
-env::awaitable<std::string> managers::look_at(std::size_t i, const document::shelf& all) {
+env::awaitable<std::string> managers::look_at(std::size_t i, const document::document_set& all) {
   sim::host& host = agents_.host(i);
   const auto memory = read_memory(i);
   if (!memory) co_return host.name() + " has heard nothing";
@@ -308,7 +308,7 @@ env::awaitable<std::string> managers::look_at(std::size_t i, const document::she
 }
 
 env::awaitable<std::string> managers::look() {
-  std::optional<document::shelf> first;
+  std::optional<document::document_set> first;
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     if (nodes_.gone(i)) continue;
     const auto all = read_documents(i);

@@ -66,10 +66,10 @@ class managers {
   void change_for_some(oklog::fleet::input_document& d);
 
   std::optional<known_agent> read_memory(std::size_t i) const;
-  std::optional<document::shelf> read_documents(std::size_t node) const;
+  std::optional<document::document_set> read_documents(std::size_t node) const;
   void judge_texts(const known_agent& a);
   env::awaitable<std::string> look();
-  env::awaitable<std::string> look_at(std::size_t i, const document::shelf& all);
+  env::awaitable<std::string> look_at(std::size_t i, const document::document_set& all);
 
   sim::world& world_;
   fleet& nodes_;

@@ -31,12 +31,12 @@ std::string xml_element(std::string_view name, std::string_view text) {
   return out + "</" + std::string(name) + ">";
 }
 
-s3_answer xml_answer(unsigned status, const std::string& xml) {
+s3_response xml_answer(unsigned status, const std::string& xml) {
   return {status, {{"Content-Type", "application/xml"}}, std::string(xml_prolog) + xml};
 }
 
-s3_answer s3_error(unsigned status, std::string_view code, std::string_view message,
-                   const std::string& more = {}) {
+s3_response s3_error(unsigned status, std::string_view code, std::string_view message,
+                     const std::string& more = {}) {
   return xml_answer(status, "<Error>" + xml_element("Code", code) +
                                 xml_element("Message", message) + more + "</Error>");
 }
@@ -62,7 +62,7 @@ std::string tag_of_part(std::string_view bytes) {
   return '"' + hex_digits_of(digest_of(bytes, EVP_md5())) + '"';
 }
 
-std::optional<s3_answer> check_hashes(const http::request& in) {
+std::optional<s3_response> check_hashes(const http::request& in) {
   const auto md5 = in.header("Content-MD5");
   if (md5 && from_base64(*md5) != digest_of(in.body, EVP_md5())) {
     return s3_error(400, "BadDigest",
@@ -122,11 +122,11 @@ s3_request describe_s3_request(const http::request& in) {
   return out;
 }
 
-s3_answer s3_bucket::access_denied() const {
+s3_response s3_bucket::access_denied() const {
   return s3_error(403, "AccessDenied", faults.denial);
 }
 
-s3_answer s3_bucket::answer(http::request in) {
+s3_response s3_bucket::answer(http::request in) {
   if (happens(faults.throttled)) {
     return s3_error(503, "SlowDown", "Please reduce your request rate.");
   }
@@ -150,7 +150,7 @@ s3_answer s3_bucket::answer(http::request in) {
 }
 
 // Credential=ID/20261222/REGION/s3/aws4_request, ...
-std::optional<s3_answer> s3_bucket::check_authorization(const http::request& in) const {
+std::optional<s3_response> s3_bucket::check_authorization(const http::request& in) const {
   constexpr std::string_view start = "AWS4-HMAC-SHA256 Credential=";
   std::string_view header = in.header("Authorization").value_or("");
   const std::string_view stamp = in.header("x-amz-date").value_or("");
@@ -187,7 +187,7 @@ std::optional<s3_answer> s3_bucket::check_authorization(const http::request& in)
   return std::nullopt;
 }
 
-s3_answer s3_bucket::get(const std::string& key, const http::request& in) const {
+s3_response s3_bucket::get(const std::string& key, const http::request& in) const {
   const auto found = objects.find(key);
   if (found == objects.end()) {
     if (faults.may_not_list || faults.hides_missing) return access_denied();
@@ -203,8 +203,8 @@ s3_answer s3_bucket::get(const std::string& key, const http::request& in) const 
   const auto [first, end] = *range;
   const std::string size = std::to_string(bytes.size());
   if (first >= end) {
-    s3_answer out = s3_error(416, "InvalidRange", "The requested range is not satisfiable",
-                             xml_element("ActualObjectSize", size));
+    s3_response out = s3_error(416, "InvalidRange", "The requested range is not satisfiable",
+                               xml_element("ActualObjectSize", size));
     out.headers.push_back({"Content-Range", "bytes */" + size});
     return out;
   }
@@ -212,7 +212,7 @@ s3_answer s3_bucket::get(const std::string& key, const http::request& in) const 
   return {206, {{"Content-Range", "bytes " + span + "/" + size}}, bytes.substr(first, end - first)};
 }
 
-s3_answer s3_bucket::put(const std::string& key, http::request in) {
+s3_response s3_bucket::put(const std::string& key, http::request in) {
   if (faults.read_only) return access_denied();
   if (!in.header("Content-Length")) {
     return s3_error(411, "MissingContentLength",
@@ -228,7 +228,7 @@ s3_answer s3_bucket::put(const std::string& key, http::request in) {
   return store(key, std::move(in.body));
 }
 
-s3_answer s3_bucket::store(const std::string& key, std::string bytes) {
+s3_response s3_bucket::store(const std::string& key, std::string bytes) {
   if (happens(faults.half_stored)) bytes.resize(bytes.size() / 2);
   note_change(key);
   const std::string version = faults.versioning ? retire(key) : "null";
@@ -237,14 +237,14 @@ s3_answer s3_bucket::store(const std::string& key, std::string bytes) {
   object.bytes = std::move(bytes);
   object.modified = env_.clock.now();
   object.archived = false;
-  s3_answer out{.lost = happens(faults.answer_lost)};
+  s3_response out{.lost = happens(faults.answer_lost)};
   if (faults.versioning && !faults.like_google)
     out.headers.push_back({"x-amz-version-id", version});
   if (faults.like_r2) out.headers.push_back({"x-amz-version-id", "7e5f"});
   return out;
 }
 
-s3_answer s3_bucket::begin_upload() {
+s3_response s3_bucket::begin_upload() {
   if (faults.read_only) return access_denied();
   const std::string id = std::string(token_mark) + std::to_string(++uploads_begun_);
   uploads.try_emplace(id);
@@ -252,8 +252,8 @@ s3_answer s3_bucket::begin_upload() {
                              "</InitiateMultipartUploadResult>");
 }
 
-s3_answer s3_bucket::continue_upload(const std::string& key, const std::string& id,
-                                     http::request in) {
+s3_response s3_bucket::continue_upload(const std::string& key, const std::string& id,
+                                       http::request in) {
   if (faults.read_only) return access_denied();
   if (!uploads.contains(id)) return s3_error(404, "NoSuchUpload", "The upload does not exist.");
   if (in.header("x-amz-server-side-encryption")) {
@@ -271,8 +271,8 @@ s3_answer s3_bucket::continue_upload(const std::string& key, const std::string& 
   return {.headers = {{"ETag", tag_of_part(part)}}, .lost = happens(faults.answer_lost)};
 }
 
-s3_answer s3_bucket::join_parts(const std::string& key, const std::string& id,
-                                std::string_view list) {
+s3_response s3_bucket::join_parts(const std::string& key, const std::string& id,
+                                  std::string_view list) {
   if (faults.join_fails) return s3_error(200, "InternalError", "Please try again.");
   std::string bytes, expected;
   for (const auto& [number, part] : uploads[id]) {
@@ -282,12 +282,12 @@ s3_answer s3_bucket::join_parts(const std::string& key, const std::string& id,
   }
   if (list.find(expected) == list.npos) return s3_error(400, "InvalidPart", "A part differs.");
   uploads.erase(id);
-  s3_answer out = store(key, std::move(bytes));
+  s3_response out = store(key, std::move(bytes));
   out.body = "  " + std::string(xml_prolog) + "<CompleteMultipartUploadResult/>";
   return out;
 }
 
-s3_answer s3_bucket::remove(const std::string& key) {
+s3_response s3_bucket::remove(const std::string& key) {
   const auto found = objects.find(key);
   const bool locked = found != objects.end() && found->second.locked;
   if (faults.read_only || (locked && !faults.versioning)) return access_denied();
@@ -311,7 +311,7 @@ std::string s3_bucket::retire(const std::string& key) {
 }
 
 // As in S3, the newest remaining version becomes the current object, unless it is a delete marker.
-s3_answer s3_bucket::remove_version(const std::string& key, std::string_view id) {
+s3_response s3_bucket::remove_version(const std::string& key, std::string_view id) {
   const auto present = objects.find(key);
   const bool is_present = present != objects.end() && present->second.version == id;
   std::vector<s3_version> old =
@@ -334,13 +334,13 @@ s3_answer s3_bucket::remove_version(const std::string& key, std::string_view id)
   return {.status = 204};
 }
 
-s3_answer s3_bucket::get_versioning() const {
+s3_response s3_bucket::get_versioning() const {
   if (faults.may_not_get_versioning) return access_denied();
   const std::string status = faults.versioning ? xml_element("Status", "Enabled") : "";
   return xml_answer(200, "<VersioningConfiguration>" + status + "</VersioningConfiguration>");
 }
 
-s3_answer s3_bucket::list_versions(const http::request& in) const {
+s3_response s3_bucket::list_versions(const http::request& in) const {
   if (faults.like_r2) return s3_error(501, "NotImplemented", "ListObjectVersions not implemented");
   const bool google = faults.like_google;
   if (faults.may_not_list || faults.may_not_list_versions) return access_denied();
@@ -380,7 +380,7 @@ s3_answer s3_bucket::list_versions(const http::request& in) const {
   return xml_answer(200, "<" + root + xml + "</" + root);
 }
 
-s3_answer s3_bucket::list(const http::request& in) const {
+s3_response s3_bucket::list(const http::request& in) const {
   if (faults.may_not_list) return access_denied();
   if (in.param("list-type") != "2") {
     return s3_error(501, "NotImplemented", "The simulation lists only with list-type=2");

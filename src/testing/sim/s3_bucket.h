@@ -10,7 +10,7 @@
 
 namespace oklog::sim {
 
-struct s3_answer {
+struct s3_response {
   unsigned status = 200;
   http::header_list headers = {};
   std::string body = {};
@@ -24,7 +24,7 @@ class s3_bucket {
  public:
   explicit s3_bucket(env::environment env) : env_(env) {}
 
-  s3_answer answer(http::request in);
+  s3_response answer(http::request in);
 
   s3_faults faults;
   std::map<std::string, s3_object> objects;
@@ -45,21 +45,21 @@ class s3_bucket {
     std::optional<listed> before;
   };
 
-  std::optional<s3_answer> check_authorization(const http::request& in) const;
-  s3_answer get(const std::string& key, const http::request& in) const;
-  s3_answer put(const std::string& key, http::request in);
-  s3_answer store(const std::string& key, std::string bytes);
-  s3_answer begin_upload();
-  s3_answer continue_upload(const std::string& key, const std::string& id, http::request in);
-  s3_answer join_parts(const std::string& key, const std::string& id, std::string_view list);
-  s3_answer remove(const std::string& key);
-  s3_answer remove_version(const std::string& key, std::string_view id);
-  s3_answer get_versioning() const;
-  s3_answer list_versions(const http::request& in) const;
-  s3_answer access_denied() const;
+  std::optional<s3_response> check_authorization(const http::request& in) const;
+  s3_response get(const std::string& key, const http::request& in) const;
+  s3_response put(const std::string& key, http::request in);
+  s3_response store(const std::string& key, std::string bytes);
+  s3_response begin_upload();
+  s3_response continue_upload(const std::string& key, const std::string& id, http::request in);
+  s3_response join_parts(const std::string& key, const std::string& id, std::string_view list);
+  s3_response remove(const std::string& key);
+  s3_response remove_version(const std::string& key, std::string_view id);
+  s3_response get_versioning() const;
+  s3_response list_versions(const http::request& in) const;
+  s3_response access_denied() const;
   // Moves the current version to `old_versions`, and returns the ID for the next version.
   std::string retire(const std::string& key);
-  s3_answer list(const http::request& in) const;
+  s3_response list(const http::request& in) const;
   std::map<std::string, listed> visible_below(const std::string& prefix) const;
   void note_change(const std::string& key);
   bool happens(double share);

@@ -123,7 +123,7 @@ class s3_server::impl {
     how.keep_alive =
         request.header("Connection") != "close" && !request.header("Transfer-Encoding");
     how.send_stall = std::chrono::hours(1);
-    s3_answer answer = contents.answer(std::move(request));
+    s3_response answer = contents.answer(std::move(request));
     if (contents.faults.delay > duration::zero()) co_await env_.loop.sleep(contents.faults.delay);
     if (answer.lost || contents.faults.away) {
       stream.close(true);

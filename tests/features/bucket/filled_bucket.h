@@ -100,7 +100,7 @@ class filled_bucket {
   }
   // Records in the bucket that this cluster has adopted the cluster `old`.
   void adopt(const ulid& old) {
-    const bucket::earlier_life life{old};
+    const bucket::adopted_cluster life{old};
     store(bucket::key_of(cluster_, life), bucket::life_text(life));
   }
 

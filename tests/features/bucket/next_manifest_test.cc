@@ -133,7 +133,7 @@ TEST_CASE_METHOD(
   CHECK(garbage_after(23h).empty());
   REQUIRE(garbage_after(24h).size() == 1);
   CHECK(garbage_after(24h).front().key == part.key());
-  CHECK(garbage_after(24h).front().heir->name == whole.name);
+  CHECK(garbage_after(24h).front().successor_object->name == whole.name);
   lose(part);
   CHECK_FALSE(has_news());
 }
@@ -245,8 +245,8 @@ TEST_CASE_METHOD(
   CHECK(garbage_after(39min).empty());
   const std::vector<bucket::garbage> found = garbage_after(40min);
   REQUIRE(found.size() == 2);
-  CHECK(found[0].heir->name == part.name);
-  CHECK_FALSE(found[1].heir);
+  CHECK(found[0].successor_object->name == part.name);
+  CHECK_FALSE(found[1].successor_object);
 
   lose(whole);
   lose(other);

@@ -65,8 +65,10 @@ TEST_CASE(
 
   bucket::cache none(b.host.env(), "", 0);
   bucket::fetcher from(b.host.env().loop, b.client, none, ~0ULL);
-  const auto heir = b.world.run(read_footer(b.host.env(), b.client, old.cluster, **name, 0));
-  const segment_ptr opened = b.world.run(open_object(b.host.env(), from, heir.value())).value();
+  const auto successor_object =
+      b.world.run(read_footer(b.host.env(), b.client, old.cluster, **name, 0));
+  const segment_ptr opened =
+      b.world.run(open_object(b.host.env(), from, successor_object.value())).value();
   CHECK(opened->footer.has_columnar_blocks());
   // The erased stream's labels are gone.
   CHECK(in_any_topic(*(*opened->streams->get()), 8) == nullptr);

@@ -20,7 +20,7 @@ namespace {
 // Runs one search task at a time, so that an object can change between any two tasks.
 env::awaitable<void> search_piecewise(bucket::object_search& search, searched& found) {
   while (true) {
-    std::optional<bucket::search_span> span = co_await search.next_span();
+    std::optional<bucket::search_range> span = co_await search.next_span();
     if (!span) break;
     scan s(span->q, std::move(span->blocks));
     while (!s.done()) {

@@ -6,7 +6,7 @@
 namespace oklog::test::overlapping {
 namespace {
 
-struct service_bucket : searched_bucket, shelf {
+struct service_bucket : searched_bucket, document_set {
   bucket::object_ptr upload(const std::vector<batch>& blocks, bool columnar = false) {
     return filled.put_file(bytes_of(put(blocks, columnar)));
   }
@@ -16,7 +16,7 @@ struct service_bucket : searched_bucket, shelf {
   template <class Between>
   plain_records fetch_all(Between between) {
     bucket::object_search search(host.env(), from, query_for({}), objects, {});
-    bucket::search_span span = world.run(search.next_span()).value();
+    bucket::search_range span = world.run(search.next_span()).value();
     between();
     plain_records all;
     for (block_ref& block : span.blocks) {

@@ -15,34 +15,34 @@ using pod_layouts::pod_line;
 using pod_layouts::pod_lines;
 
 // Returns a query with twenty one-second time buckets. The last four are the range to analyze.
-std::shared_ptr<const overview_question> twenty_spans(sample_plan plan = {},
-                                                      std::uint64_t more_before = 0) {
+std::shared_ptr<const overview_spec> twenty_spans(sample_plan plan = {},
+                                                  std::uint64_t more_before = 0) {
   constexpr std::uint64_t first = test::first_ms / 1000;
-  return std::make_shared<overview_question>(
-      span_grid{1000, first - more_before, first + 16, test::first_ms + pod_layouts::written_ms},
-      plan);
+  return std::make_shared<overview_spec>(interval_grid{1000, first - more_before, first + 16,
+                                                       test::first_ms + pod_layouts::written_ms},
+                                         plan);
 }
 
-std::uint64_t lines_in_all(const span_counts& lines) {
+std::uint64_t lines_in_all(const interval_counts& lines) {
   return std::reduce(lines.begin(), lines.end());
 }
 
 // The measurements within a time bucket are unordered, so this function prints their sum.
 std::string overview_as_text(const overview& all) {
   std::ostringstream out;
-  const auto put = [&](const std::string& title, const span_counts& lines) {
+  const auto put = [&](const std::string& title, const interval_counts& lines) {
     out << '\n' << title;
     for (const std::uint64_t n : std::span(lines).last(20)) out << ' ' << n;
   };
   for (const service_counts& s : all.services) {
     put(s.name, s.lines);
     put("errors", s.errors);
-    for (const shape_counts& shape : s.shapes)
+    for (const pattern_interval_counts& shape : s.shapes)
       put(shape.text + std::string(name(shape.level)), shape.lines);
     for (const field_counts& v : s.values) put(v.name + "=" + v.value, v.lines);
     for (const field_counts& v : s.values) put(v.name, v.errors);
     for (const duration_counts& d : s.durations) {
-      span_counts sums(all.spans);
+      interval_counts sums(all.spans);
       for (const measure& m : d.measures)
         sums[m.span] += std::bit_cast<std::uint32_t>(m.amount) + m.shape;
       put(d.name, sums);
@@ -119,7 +119,7 @@ TEST_CASE(
       query q = scan_world::make_query(params);
       const std::string right =
           overview_as_text(scan_for_table(one_by_one, q, *twenty_spans()).all());
-      const auto first_three = std::make_shared<probe_question>(3);
+      const auto first_three = std::make_shared<probe_spec>(3);
       const probe_counts probed = scan_for_table(one_by_one, q, *first_three).probed();
       if (turn > 0) q.erased = std::make_shared<erased_records>(erased);
       REQUIRE(overview_as_text(scan_for_table(stored, q, *twenty_spans()).all()) == right);
@@ -164,10 +164,10 @@ TEST_CASE(
     };
     CHECK(all.sampled);
     CHECK(lines_in_all(s.sampled) < (skims ? 2500 : 5100));
-    CHECK(s.lines == span_counts(20, 500));
-    CHECK(s.errors == span_counts(20, 5));
-    CHECK(std::ranges::find(s.shapes, shape_of(lines[0].text), &shape_counts::text)->lines ==
-          s.errors);
+    CHECK(s.lines == interval_counts(20, 500));
+    CHECK(s.errors == interval_counts(20, 5));
+    CHECK(std::ranges::find(s.shapes, shape_of(lines[0].text), &pattern_interval_counts::text)
+              ->lines == s.errors);
     CHECK(with("p0") == 10'000);
     CHECK(with("a") == Approx(5000).epsilon(0.2));
   }
@@ -178,9 +178,9 @@ TEST_CASE(
     "crash") {
   prng random(2);
   test::line_maker maker(2);
-  const auto asked = parse_question(twenty_spans()->text());
+  const auto asked = parse_saved_query(twenty_spans()->text());
   overview_table whole(twenty_spans());
-  probe_table probed(std::make_shared<probe_question>(2));
+  probe_table probed(std::make_shared<probe_spec>(2));
   std::vector<std::unique_ptr<block_table>> parts(40);
   for (auto& part : parts) part = asked->make_table();
   for (std::uint64_t n = 0; n < 400; ++n) {
@@ -209,9 +209,9 @@ TEST_CASE(
     accepted += again.to_overview().services.size();
   }
   CHECK(accepted > 100);
-  CHECK_FALSE(parse_question("changes.0.0.0,1"));
-  CHECK_FALSE(parse_question(twenty_spans({}, grid_spans_max)->text()));
-  CHECK_FALSE(parse_question(twenty_spans({{0, 0}, {}})->text()));
+  CHECK_FALSE(parse_saved_query("changes.0.0.0,1"));
+  CHECK_FALSE(parse_saved_query(twenty_spans({}, grid_spans_max)->text()));
+  CHECK_FALSE(parse_saved_query(twenty_spans({{0, 0}, {}})->text()));
 }
 
 TEST_CASE(
@@ -229,8 +229,8 @@ TEST_CASE(
   const service_counts& s = all.services.at(0);
   CHECK((all.coarse && all.sampled && s.lacking_level == line_level::info));
   CHECK(lines_in_all(s.lines) == 40'200);
-  CHECK(std::ranges::count(s.shapes, line_level::error, &shape_counts::level) == 200);
-  CHECK(s.shapes.front().lines == span_counts(20, 1000));
+  CHECK(std::ranges::count(s.shapes, line_level::error, &pattern_interval_counts::level) == 200);
+  CHECK(s.shapes.front().lines == interval_counts(20, 1000));
   CHECK(lines_in_all(s.values.at(0).lines) == Approx(20'000).epsilon(0.1));
 }
 
@@ -292,13 +292,13 @@ TEST_CASE("changes: durations are recognized by their units or field names") {
 
 TEST_CASE("changes: a time range of any length is divided into about thirty aligned time buckets") {
   for (std::uint64_t length = 1000; length < test::first_ms; length += length / 7) {
-    const span_grid grid = span_grid::over(test::first_ms - length, test::first_ms);
+    const interval_grid grid = interval_grid::over(test::first_ms - length, test::first_ms);
     CAPTURE(length);
     CHECK(grid.last() - grid.range_first < 48);
     CHECK((grid.last() - grid.range_first >= 19 || grid.step_ms == 1000));
-    CHECK(parse_question(overview_question(grid.earlier_by(86'400'000), {}).text()));
+    CHECK(parse_saved_query(overview_spec(grid.earlier_by(86'400'000), {}).text()));
   }
-  const span_grid grid = span_grid::over(600'007'000, 601'807'001);
+  const interval_grid grid = interval_grid::over(600'007'000, 601'807'001);
   CHECK((grid.step_ms == 60'000 && grid.range_first == 10'000 && grid.first == 9850));
   CHECK(grid.earlier_by(86'400'000).range_first == 10'000 - 1440);
 }

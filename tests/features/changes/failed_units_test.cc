@@ -4,7 +4,7 @@
 #include "features/changes/counts/dated_names.h"
 #include "features/changes/counts/line_facts.h"
 #include "features/changes/wording/sentences.h"
-#include "judged_lines.h"
+#include "summary_selection.h"
 
 namespace oklog::changes::failed_units_test {
 namespace {

@@ -1,8 +1,8 @@
 #include <catch2/catch.hpp>
 
-#include "features/changes/judge/clues.h"
-#include "judged_lines.h"
+#include "features/changes/detectors/clues.h"
 #include "oklog/base/prng.h"
+#include "summary_selection.h"
 
 namespace oklog::changes::judge_test {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "features/changes/wording/finding_text.h"
 #include "features/changes/wording/report_json.h"
-#include "judged_lines.h"
+#include "summary_selection.h"
 
 namespace oklog::changes::new_errors_test {
 namespace {

@@ -72,7 +72,7 @@ TEST_CASE(
     "fleet api: a node's response to an agent can be encoded and decoded, with or without assigned "
     "inputs",
     "[api]") {
-  agent_answer a;
+  agent_report_response a;
   a.node = "01KAHX0000000000000000000A";
   a.cluster = "01KAHX0000000000000000000B";
   a.nodes = {"n0:7650", "https://[::1]:7650"};

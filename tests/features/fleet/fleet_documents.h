@@ -9,7 +9,7 @@
 namespace oklog::fleet {
 
 struct writer {
-  document::shelf all;
+  document::document_set all;
   std::uint64_t clock = 1;
 
   document::version write(const std::string& kind, const std::string& name, std::string text,

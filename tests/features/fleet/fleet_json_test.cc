@@ -5,7 +5,7 @@
 using namespace oklog;
 
 TEST_CASE("fleet api: an agent receives the configuration text of each input unchanged") {
-  api::agent_answer a;
+  api::agent_report_response a;
   a.digest = "d";
   const document::version first{1, ulid::make(1, 1, 1)};
   a.orders.emplace();

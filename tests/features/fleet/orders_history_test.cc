@@ -49,7 +49,7 @@ struct agent {
     }
     return names;
   }
-  void ask(const document::shelf& node) {
+  void ask(const document::document_set& node) {
     known = merged(known, orders_for(node, id, id, own_tags, has()));
   }
 };
@@ -67,7 +67,7 @@ struct fleet_history {
   }
 
   prng random;
-  std::vector<document::shelf> nodes{3};
+  std::vector<document::document_set> nodes{3};
   std::vector<agent> agents;
   std::map<std::string, std::map<document::version, plain_input>> written;
   std::uint64_t clock = 1;
@@ -79,7 +79,7 @@ struct fleet_history {
   std::string maybe_tag() { return random.chance(1, 2) ? "" : some_tags[random.below(3)]; }
 
   void write_input() {
-    document::shelf& node = any(nodes);
+    document::document_set& node = any(nodes);
     const document::title of{"input", some_names[random.below(some_names.size())]};
     const document::edition* const now = node.find(of);
     const document::edition* const last = node.newest(of);
@@ -99,7 +99,7 @@ struct fleet_history {
     written[of.name][done->at] = p;
   }
   void write_tags() {
-    document::shelf& node = any(nodes);
+    document::document_set& node = any(nodes);
     const document::title of{"agent", any(agents).id};
     const document::edition* const now = node.find(of);
     document::edition next;
@@ -145,8 +145,8 @@ struct fleet_history {
 
   void heal() {
     for (int i = 0; i < 2; ++i) {
-      for (document::shelf& a : nodes) {
-        for (const document::shelf& b : nodes) a.merge(b);
+      for (document::document_set& a : nodes) {
+        for (const document::document_set& b : nodes) a.merge(b);
       }
     }
   }

@@ -11,7 +11,7 @@ using namespace oklog::fleet;
 namespace {
 
 // Returns the instruction for the input "nginx" that an agent with the tag "web" would receive.
-std::optional<order> told(const document::shelf& all, bool has_it = false,
+std::optional<order> told(const document::document_set& all, bool has_it = false,
                           const std::string& id = "web1") {
   const std::vector<std::string> has =
       has_it ? std::vector<std::string>{"nginx"} : std::vector<std::string>();
@@ -158,7 +158,7 @@ TEST_CASE("orders: an agent ignores outdated instructions from a lagging node") 
   writer w;
   w.input("nginx", R"({"path":"/a","tags":["web"]})");
   w.write("agent", "web1", R"({"add":["web"]})");
-  const document::shelf behind = w.all;
+  const document::document_set behind = w.all;
   const orders first = merged({}, orders_for(w.all, "web1", "web1", {}, {}));
   REQUIRE(first.inputs.size() == 1);
 

@@ -30,8 +30,8 @@ std::string for_web(const std::string& more = "", const std::string& path = "/a"
 }
 
 // An empty `before` means that the input does not exist yet.
-fleet_reach reach_after(const std::string& before, const std::string& proposed,
-                        const std::vector<known_agent>& agents = three_agents()) {
+fleet_preview reach_after(const std::string& before, const std::string& proposed,
+                          const std::vector<known_agent>& agents = three_agents()) {
   writer w;
   if (!before.empty()) w.input("nginx", before);
   const auto p = parse_proposal(proposed);
@@ -46,7 +46,7 @@ std::string nginx_as(const std::string& text) {
 }
 
 // "web1 begins, web2 begins"
-std::string effects_in(const fleet_reach& reach) {
+std::string effects_in(const fleet_preview& reach) {
   const json answer = parse_json(to_json(reach));
   std::string text;
   for (const json& a : answer.at("inputs").at(0).at("affected")) {
@@ -77,7 +77,7 @@ std::string random_input(prng& random, bool with_share) {
   return text + "}";
 }
 
-order nginx_order(const document::shelf& all, const known_agent& a) {
+order nginx_order(const document::document_set& all, const known_agent& a) {
   return orders_for(all, a.facts.id, a.facts.host, a.own_tags, {"nginx"}).inputs.at(0);
 }
 
@@ -106,10 +106,10 @@ TEST_CASE(
 TEST_CASE(
     "reach: the preview of a change to an agent's tags takes all current inputs into account") {
   const char* const swapped = R"({"agents":{"db1":{"add":["web"]},"web1":{"remove":["web"]}}})";
-  const fleet_reach reach = reach_after(for_web(), swapped);
+  const fleet_preview reach = reach_after(for_web(), swapped);
   CHECK(effects_in(reach) == "web1 ends, db1 begins");
   CHECK(reach[0].reached == std::vector<std::string>{"web2", "db1"});
-  CHECK(reach_after(for_web(), "{}") == fleet_reach{{"nginx", {"web1", "web2"}, {}, {}}});
+  CHECK(reach_after(for_web(), "{}") == fleet_preview{{"nginx", {"web1", "web2"}, {}, {}}});
 }
 
 TEST_CASE("reach: the preview shows no effect on agents that are outside the rollout") {
@@ -129,10 +129,10 @@ TEST_CASE("reach: a preview correctly predicts how the agents' assigned inputs c
     const std::string before = random_input(random, false);
     const std::string after = random_input(random, true);
     INFO(before << " -> " << after);
-    const input_reach reach = reach_after(before, nginx_as(after)).at(0);
+    const input_preview reach = reach_after(before, nginx_as(after)).at(0);
     writer w;
     w.input("nginx", before);
-    const document::shelf earlier = w.all;
+    const document::document_set earlier = w.all;
     w.input("nginx", after);
     for (const known_agent& a : three_agents()) {
       const order was = nginx_order(earlier, a);
@@ -140,7 +140,7 @@ TEST_CASE("reach: a preview correctly predicts how the agents' assigned inputs c
       const bool arrives_stopped = was.state == wanted::gone && is.state == wanted::paused;
       const bool differs = (was.state != is.state || was.input != is.input) && !arrives_stopped;
       const auto told =
-          std::ranges::find(reach.affected, a.facts.id, &input_reach::affected_agent::id);
+          std::ranges::find(reach.affected, a.facts.id, &input_preview::affected_agent::id);
       REQUIRE((told != reach.affected.end()) == differs);
       if (differs) CHECK(told->state == is.state);
     }
@@ -154,7 +154,7 @@ TEST_CASE("reach: proposed changes and their previews round-trip through JSON") 
   CHECK(p->inputs.at("a").value_or(input_document{}).percent == 5);
   CHECK_FALSE(p->inputs.at("b"));
   CHECK(parse_proposal(to_json(*p)).value() == *p);
-  const fleet_reach reach{{"a", {"x"}, {{"y", 7}}, {{"z", effect::again, wanted::paused}}}};
+  const fleet_preview reach{{"a", {"x"}, {{"y", 7}}, {{"z", effect::again, wanted::paused}}}};
   CHECK(parse_reach(to_json(reach)).value() == reach);
   for (const char* text : {"", "{}", "<html>", R"({"inputs":[{"name":7}]})"}) {
     CHECK(parse_reach(text).error().code == errc::corruption);

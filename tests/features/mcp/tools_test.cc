@@ -2,7 +2,7 @@
 
 #include "features/mcp/fake_node.h"
 #include "features/mcp/tools/selection.h"
-#include "features/mcp/tools/tool_answer.h"
+#include "features/mcp/tools/tool_response.h"
 #include "oklog/base/ulid.h"
 
 namespace oklog::mcp {

@@ -2,7 +2,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "features/mcp/tools/tool_answer.h"
+#include "features/mcp/tools/tool_response.h"
 #include "oklog/base/prng.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf8.h"
@@ -37,7 +37,7 @@ TEST_CASE(
       if (random.chance(1, 3)) text += static_cast<char>(random.below(256));
     }
     CHECK(visible(visible(text)) == visible(text));
-    tool_answer answer;
+    tool_response answer;
     answer.add_row(text);
     const std::string all = answer.text(7);
     const auto lines = split(all, '\n');

@@ -4,8 +4,8 @@
 #include <catch2/catch.hpp>
 
 #include "features/standing/alert_evaluator.h"
+#include "features/standing/new_pattern_evaluator.h"
 #include "features/standing/replaced_alerts.h"
-#include "features/standing/shape_evaluator.h"
 
 namespace oklog::standing::controls_test {
 namespace {
@@ -193,7 +193,7 @@ TEST_CASE("alert controls: when a mute ends, only the new patterns from the last
           "[standing]") {
   alert_rule rule = parse_alert(R"({"question":"","new":"7d","notify":["http://h/"]})").value();
   rule.mutes.push_back({"", from_unix_ms(midday + 120 * minute), "ana"});
-  shape_evaluator first(rule, midday);
+  new_pattern_evaluator first(rule, midday);
   first.note_first_line(midday - 3000 * minute);
   (void)first.start_reading(midday);
   alert_state saved;
@@ -205,7 +205,7 @@ TEST_CASE("alert controls: when a mute ends, only the new patterns from the last
     REQUIRE(first.pending_notices().empty());
     saved.merge(first.take_changes());
   }
-  shape_evaluator next(rule, midday + 120 * minute);
+  new_pattern_evaluator next(rule, midday + 120 * minute);
   next.load_state(saved);
   CHECK(deliver(next) == notices{"firing=" + std::to_string(midday + 100 * minute)});
 }
@@ -234,7 +234,7 @@ TEST_CASE(
     "alert controls: receivers whose incidents were left open by an edit are found in the rule's "
     "history",
     "[standing]") {
-  document::shelf all;
+  document::document_set all;
   const document::title of{"alert", "pay"};
   std::uint64_t clock = 0;
   const auto after = [&](const std::string& members, bool keeps_state = true) {

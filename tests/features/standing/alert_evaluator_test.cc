@@ -482,7 +482,7 @@ TEST_CASE("alert: the saved alert state is byte for byte the same as in released
       R"("?":{"count":0,"fired":0,"resolved":0,"since":0,"turn":0}},"seen":{"web1":[10,20]}})";
   const auto state = alert_state::decode(bytes);
   REQUIRE(state);
-  CHECK(state->alerts.at("=web1").held.last() == time_span{5, 9});
+  CHECK(state->alerts.at("=web1").held.last() == time_range_ms{5, 9});
   CHECK(state->encode() == bytes);
   CHECK(alert_state().encode() == "{}");
   CHECK_FALSE(alert_state::decode(R"({"seen":{"web1":[10]}})"));

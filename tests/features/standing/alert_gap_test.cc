@@ -3,7 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "features/standing/alert_evaluator.h"
-#include "features/standing/shape_evaluator.h"
+#include "features/standing/new_pattern_evaluator.h"
 
 namespace {
 
@@ -43,7 +43,7 @@ TEST_CASE(
     "K42: a pattern first seen between the backup and the restore is not reported as new, but a "
     "later pattern is") {
   constexpr std::int64_t day_ms = 86'400'000;
-  shape_evaluator alert(rule_after_gap(R"("new":"7d")"), gap_ends_at);
+  new_pattern_evaluator alert(rule_after_gap(R"("new":"7d")"), gap_ends_at);
   alert.skip_gap(gap_ends_at);
   alert.note_first_line(gap_ends_at - 5 * day_ms);
   alert.add("the disk is full", gap_ends_at - 1000, gap_ends_at);

@@ -76,15 +76,15 @@ TEST_CASE(
   const auto read = api::read_question("q=a+b&&where=env%3Dprod&regex");
   REQUIRE(read);
   CHECK(*read == parameters{{"q", "a b"}, {"where", "env=prod"}, {"regex", ""}});
-  CHECK(api::parse_question("q=a+b&where=env%3Dprod"));
-  CHECK(api::parse_question(""));
-  CHECK_FALSE(api::parse_question("q=%zz"));
-  const auto timed = api::parse_question("q=x&from=5m");
+  CHECK(api::parse_saved_query("q=a+b&where=env%3Dprod"));
+  CHECK(api::parse_saved_query(""));
+  CHECK_FALSE(api::parse_saved_query("q=%zz"));
+  const auto timed = api::parse_saved_query("q=x&from=5m");
   REQUIRE_FALSE(timed);
   CHECK(says(timed.error().what, "'from' is not allowed"));
-  const auto whole = api::parse_question("where=env%3Dprod&q=a%20b&q=c&not=d&regex=1&topic=web");
+  const auto whole = api::parse_saved_query("where=env%3Dprod&q=a%20b&q=c&not=d&regex=1&topic=web");
   REQUIRE(whole);
-  CHECK(api::format_question(*whole) == "topic=web&where=env%3Dprod&q=a%20b&q=c&not=d&regex=1");
+  CHECK(api::format_saved_query(*whole) == "topic=web&where=env%3Dprod&q=a%20b&q=c&not=d&regex=1");
 }
 
 TEST_CASE("alert link: the link opens the web UI with the rule's query", "[standing]") {

@@ -44,7 +44,7 @@ TEST_CASE("K40: an alert loses its state if its query, topics or grouping change
 TEST_CASE(
     "K40: the last version of each recently replaced alert rule is found in the document history",
     "[standing]") {
-  document::shelf all;
+  document::document_set all;
   const document::title of{"alert", "pay"};
   std::uint64_t clock = 0;
   const auto write = [&](const std::string& question, bool keeps_state) {

@@ -28,7 +28,7 @@ struct team_shelf {
     return may ? "" : std::string(document::identify_refusal(may.error()).value().code);
   }
 
-  document::shelf all;
+  document::document_set all;
   std::uint64_t writes = 0;
 };
 

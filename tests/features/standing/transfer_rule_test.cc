@@ -48,7 +48,7 @@ TEST_CASE("transfer rule: each error message names the invalid key") {
 
 TEST_CASE("transfer rule: the cluster's audit lines are sent only if the query names their topic") {
   const auto wants = [](const std::string& question) {
-    return without_own_audit(api::parse_question(question).value()).wants_topic(audit_topic);
+    return without_own_audit(api::parse_saved_query(question).value()).wants_topic(audit_topic);
   };
   CHECK_FALSE(wants("q=x"));
   CHECK_FALSE(wants("topic=web"));

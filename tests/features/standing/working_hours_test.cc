@@ -129,12 +129,13 @@ TEST_CASE("working hours: random periods round-trip, and their stretches agree w
     };
     const std::int64_t at =
         instant(seed % 2 == 0 ? "03-26T00:00" : "10-29T00:00") + below(300'000'000);
-    const hours_stretch stretch = working_hours(periods, zone).stretch_at(at);
-    CHECK(is_open(stretch.begin - 1) != stretch.open);
-    CHECK(is_open(stretch.end) != stretch.open);
+    const hours_stretch index_interval = working_hours(periods, zone).stretch_at(at);
+    CHECK(is_open(index_interval.begin - 1) != index_interval.open);
+    CHECK(is_open(index_interval.end) != index_interval.open);
     for (const std::int64_t inside :
-         {at, stretch.begin, stretch.end - 1, stretch.begin + below(stretch.end - stretch.begin)})
-      CHECK(is_open(inside) == stretch.open);
+         {at, index_interval.begin, index_interval.end - 1,
+          index_interval.begin + below(index_interval.end - index_interval.begin)})
+      CHECK(is_open(inside) == index_interval.open);
   }
 }
 
@@ -154,7 +155,7 @@ TEST_CASE("K30: only rules with the new settings have a query that older version
   const std::string stored = normalized_alert(typed, parse_alert(typed).value());
   json document = parse_json(stored);
   CHECK(document["question"] == "q=x&&window=upgraded-nodes-only-2");
-  CHECK(api::parse_question(text_in(document, "question")));
+  CHECK(api::parse_saved_query(text_in(document, "question")));
   CHECK(watches_the_same(plain, stored));
   document.erase("during");
   const std::string edited = json_text(document);

@@ -533,7 +533,7 @@ export const saidZh: Record<string, string> = {
   "not cached yet": "尚未缓存",
 };
 
-// These explanations for empty results are keyed by the codes in src/query/why/answer.cc.
+// These explanations for empty results are keyed by the codes in src/query/diagnosis/answer.cc.
 export const reasonsZh: Record<string, string> = {
   no_field: "搜索的日志中没有字段 {name}",
   no_field_seen: "抽样的日志中没有字段 {name}",
@@ -558,7 +558,7 @@ export const reasonsZh: Record<string, string> = {
   older: "更早的日志中有匹配的行",
 };
 
-// These warnings about queries are keyed by the codes in src/query/why/warnings.cc.
+// These warnings about queries are keyed by the codes in src/query/diagnosis/warnings.cc.
 export const warningsZh: Record<string, string> = {
   final_break: "{text} 以换行符结尾，因此无法匹配行尾。在 YAML 中请用 >- 或 |- 代替 > 或 |",
   inner_break: "{text} 含有换行符，因此只能匹配多行记录。如需指定多个值，请重复该参数或使用 YAML 列表",

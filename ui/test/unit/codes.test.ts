@@ -82,13 +82,13 @@ test("codes: the translation of a save error is looked up by its code, or by its
 });
 
 test("codes: each reason for an empty result has a translation with the same placeholders", () => {
-  const source = readFileSync(join(process.env.OKLOG_UI!, "../src/query/why/answer.cc"), "utf8");
+  const source = readFileSync(join(process.env.OKLOG_UI!, "../src/query/diagnosis/answer.cc"), "utf8");
   const english = [...source.matchAll(/^ {4}\{"(\w+)",\s+"(.+)"\},$/gm)].map(([, code, text]) => [code, names(text!)]);
   assert.deepEqual(Object.entries(reasonsZh).map(([code, text]) => [code, names(text)]), english);
 });
 
 test("codes: each warning about a query has a translation", () => {
-  const source = readFileSync(join(process.env.OKLOG_UI!, "../src/query/why/warnings.cc"), "utf8");
+  const source = readFileSync(join(process.env.OKLOG_UI!, "../src/query/diagnosis/warnings.cc"), "utf8");
   const codes = [...source.matchAll(/(?:^ {4}|push_back\()\{"(\w+)",/gm)].map(([, code]) => code);
   assert.deepEqual(Object.keys(warningsZh).sort(), codes.sort());
 });

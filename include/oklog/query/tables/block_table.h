@@ -29,7 +29,7 @@ struct shaped_lines {
   std::uint64_t last_ms = 0;  // The end of the queried part of the block.
   bool skimmed = false;       // If true, only levels are known, and `read` is unavailable.
   std::vector<source> sources;
-  std::vector<line_shape> shapes;
+  std::vector<masked_line> shapes;
   std::vector<line> lines;  // Sorted by time.
   // Reads the text of one or more lines, given strictly ascending indexes into `lines`. Call it
   // only once. Fails with `io` or `corruption`.

@@ -117,7 +117,7 @@ backup_feature::backup_feature(const node_core& core)
 }
 
 backup::gap_list backup_feature::retained_gaps() const {
-  backup::gap_list gaps = backup::restored_gaps(core_.documents.shelf());
+  backup::gap_list gaps = backup::restored_gaps(core_.documents.document_set());
   if (gaps.empty() || core_.store == nullptr) return {};
   topic_floors cutoffs = core_.store->roster().roster().floors().discarded;
   cutoffs.raise(core_.store->log().promised());

@@ -34,7 +34,7 @@ query question_as_search(const erasure_in_force& e) {
 
 using record_visitor = std::function<void(const record_view&)>;
 
-env::awaitable<result<>> visit_span(env::environment env, object_search& search, search_span span,
+env::awaitable<result<>> visit_span(env::environment env, object_search& search, search_range span,
                                     const record_visitor& visit) {
   scan_options options;
   options.as_records = true;
@@ -62,7 +62,7 @@ env::awaitable<result<>> visit_object(env::environment env, fetcher& from, objec
                                       query q, const record_visitor& visit) {
   object_search search(env, from, std::move(q), std::vector<object_ptr>(1, object), {});
   while (true) {
-    std::optional<search_span> span = co_await search.next_span();
+    std::optional<search_range> span = co_await search.next_span();
     if (!span) break;
     CO_TRY(co_await visit_span(env, search, std::move(*span), visit));
   }

@@ -223,10 +223,10 @@ env::awaitable<result<day_manifest>> cluster_lister::read_manifest(manifest_name
   co_return read;
 }
 
-env::awaitable<result<>> cluster_lister::list_hours(day_span span) {
+env::awaitable<result<>> cluster_lister::list_hours(day_bounds span) {
   const std::string first = "hours/" + format_day(span.from);
   std::string prefix = span.from == span.to ? first : first.substr(0, first.rfind('-') + 1);
-  if (span.to == day_span().to) prefix = "hours/";
+  if (span.to == day_bounds().to) prefix = "hours/";
   const std::string after = span.from == span.to || span.from == 0 ? "" : first;
   CO_TRY_LET(const listing found, co_await list(prefix, after, false));
   std::map<std::uint64_t, std::vector<seen_object>> by_day;
@@ -252,7 +252,7 @@ env::awaitable<result<>> cluster_lister::list_hours(day_span span) {
   co_return result<>();
 }
 
-env::awaitable<result<>> cluster_lister::list_hours(std::vector<day_span> spans) {
+env::awaitable<result<>> cluster_lister::list_hours(std::vector<day_bounds> spans) {
   const auto list_one = [this, &spans](std::size_t i) { return list_hours(spans[i]); };
   co_return co_await for_each_at_once(env_.loop, spans.size(), list_one);
 }
@@ -298,13 +298,14 @@ env::awaitable<result<>> cluster_lister::list_new_weeks() {
 
 env::awaitable<result<>> cluster_lister::list_lives() {
   CO_TRY_LET(const listing found, co_await list("lives/", "", false));
-  std::vector<earlier_life> lives;
+  std::vector<adopted_cluster> lives;
   for (const entry& e : found.objects) {
     const auto id = parse_life_key(e.key);
     if (!id || lives.size() == clusters_max) continue;
-    earlier_life life{*id, e.modified};
-    const auto old = std::find_if(known_.lives.begin(), known_.lives.end(),
-                                  [&](const earlier_life& l) { return l.cluster == life.cluster; });
+    adopted_cluster life{*id, e.modified};
+    const auto old =
+        std::find_if(known_.lives.begin(), known_.lives.end(),
+                     [&](const adopted_cluster& l) { return l.cluster == life.cluster; });
     // An operator can change the reason from "restore" to "merge", which changes the size.
     if (old != known_.lives.end() && life_text(*old).size() == e.bytes) {
       life.restored = old->restored;

@@ -17,7 +17,7 @@ namespace oklog::bucket {
 inline constexpr std::size_t clusters_max = 256;
 
 // Both bounds are inclusive.
-struct day_span {
+struct day_bounds {
   std::uint64_t from = 0;
   std::uint64_t to = ~0ULL;
 };
@@ -38,9 +38,9 @@ class cluster_lister {
   // Reads the current manifests of the given days, skipping manifests that are already loaded.
   env::awaitable<result<>> read_manifests(std::vector<std::uint64_t> days);
   // Lists hours/. REQUIRES: `span` is a single day, lies within one month, or is open-ended.
-  env::awaitable<result<>> list_hours(day_span span);
+  env::awaitable<result<>> list_hours(day_bounds span);
   // Lists several ranges of days concurrently.
-  env::awaitable<result<>> list_hours(std::vector<day_span> spans);
+  env::awaitable<result<>> list_hours(std::vector<day_bounds> spans);
   // Lists all objects of the weeks whose numbers begin with these digits.
   env::awaitable<result<>> list_weeks(std::string digits);
   // Lists the folders of the weekly indexes, and then the contents of new folders only.

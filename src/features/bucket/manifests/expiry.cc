@@ -92,7 +92,7 @@ duration expiry::time_of(const stored_object& object) const {
     for (const std::string& topic : object.topics) {
       most = std::max(most, time_of(object.cluster, topic));
     }
-    last_ = last_answer{object.cluster, object.topics, most};
+    last_ = last_result{object.cluster, object.topics, most};
   }
   return last_->time;
 }

@@ -52,12 +52,12 @@ class expiry {
   std::vector<object_times> ours_;
   times_by_cluster restored_;
   // Caches the last result, because most objects of a day have the same topics.
-  struct last_answer {
+  struct last_result {
     ulid cluster;
     shared_topics topics;
     duration time;
   };
-  mutable std::optional<last_answer> last_;
+  mutable std::optional<last_result> last_;
 };
 
 }  // namespace oklog::bucket

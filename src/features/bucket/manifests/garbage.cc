@@ -47,9 +47,10 @@ void add_marked_objects(std::vector<garbage>& found, const stored_day& day,
     const bool due = (entry.state == object_state::merged && waited >= rules.times.day()) ||
                      (entry.state == object_state::erased && waited >= rules.times.erased_stays());
     if (!due || day.is_orphan(entry)) continue;
-    const manifest_entry* heir = day.heir_of(entry);
+    const manifest_entry* successor_object = day.successor_object_of(entry);
     found.push_back({entry.object.key()});
-    if (heir != nullptr) found.back().heir = object_ptr(day.named, &heir->object);
+    if (successor_object != nullptr)
+      found.back().successor_object = object_ptr(day.named, &successor_object->object);
   }
 }
 

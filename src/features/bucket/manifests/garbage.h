@@ -13,7 +13,7 @@ namespace oklog::bucket {
 struct garbage {
   std::string key;
   // The replacement of a merged or erased object. Verify its footer before deleting `key`.
-  object_ptr heir = {};
+  object_ptr successor_object = {};
 };
 
 struct garbage_rules {

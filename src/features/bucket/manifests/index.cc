@@ -23,20 +23,20 @@ bool lacks_objects(const stored_day& day) {
 
 // Chooses the days to list again: recent days, days whose manifests have changed, and a few days
 // with lost objects, because a store may have uploaded those objects again.
-std::vector<day_span> hours_to_list(const stored_cluster& cluster,
-                                    const std::vector<std::uint64_t>& changed) {
+std::vector<day_bounds> hours_to_list(const stored_cluster& cluster,
+                                      const std::vector<std::uint64_t>& changed) {
   const std::uint64_t recent =
       std::max<std::uint64_t>(cluster.last_listed_day().value_or(0), 1) - 1;
   std::set<std::uint64_t> older;
   for (const std::uint64_t day : changed) {
     if (day < recent) older.insert(day);
   }
-  if (older.size() > days_one_by_one) return {day_span()};
+  if (older.size() > days_one_by_one) return {day_bounds()};
   for (auto at = cluster.days.rbegin(); at != cluster.days.rend(); ++at) {
     if (older.size() >= days_one_by_one) break;
     if (at->first < recent && lacks_objects(*at->second)) older.insert(at->first);
   }
-  std::vector<day_span> spans{{.from = recent}};
+  std::vector<day_bounds> spans{{.from = recent}};
   for (const std::uint64_t day : older) spans.push_back({day, day});
   return spans;
 }
@@ -54,7 +54,7 @@ using partial_listing = std::function<env::awaitable<result<>>(cluster_lister&)>
 env::awaitable<result<>> list_one_day(cluster_lister& lister, std::uint64_t day) {
   CO_TRY_LET(const auto changed, co_await lister.list_days(day));
   CO_TRY(co_await lister.read_manifests(changed));
-  const day_span that_day{day, day};
+  const day_bounds that_day{day, day};
   co_return co_await lister.list_hours(that_day);
 }
 
@@ -147,7 +147,7 @@ class index::impl {
       if (all_of_it && before_use_) {
         CO_TRY(co_await before_use_(next.id));
       }
-      for (const earlier_life& life : next.lives) {
+      for (const adopted_cluster& life : next.lives) {
         if (std::find(ids.begin(), ids.end(), life.cluster) == ids.end())
           ids.push_back(life.cluster);
       }
@@ -165,7 +165,7 @@ class index::impl {
     cluster_lister lister(env_, client_, &cache_, nullptr, known);
     CO_TRY_LET(const auto changed, co_await lister.list_days(std::nullopt));
     CO_TRY(co_await lister.read_manifests(changed));
-    std::vector<day_span> spans(1);
+    std::vector<day_bounds> spans(1);
     if (!everything) spans = hours_to_list(known, changed);
     CO_TRY(co_await lister.list_hours(std::move(spans)));
     forget_expired_days(known);

@@ -24,8 +24,8 @@ entries_by_name carry_over(const stored_day& day) {
     if (there && day.is_orphan(entry)) {
       set_state(entry, object_state::live);
     } else if (entry.state == object_state::merged || entry.state == object_state::erased) {
-      if (const manifest_entry* heir = day.heir_of(entry))
-        entry.merged_into = heir->object.name.hash;
+      if (const manifest_entry* successor_object = day.successor_object_of(entry))
+        entry.merged_into = successor_object->object.name.hash;
     }
     entries.emplace(entry.object.name, std::move(entry));
   }
@@ -77,19 +77,21 @@ void mark_erased(entries_by_name& entries, const stored_day& day, const manifest
   for (const auto& [name, hash] : news.erased) {
     const auto old = entries.find(name);
     if (old == entries.end() || old->second.state > object_state::live) continue;
-    const auto heir = entries.find({name.where, hash});
-    const bool sound = heir != entries.end() && heir != old &&
-                       heir->second.state == object_state::live &&
-                       day.seen(heir->first) != nullptr && !news.damaged.contains(heir->first);
-    if (sound || hash == ulid()) marks.emplace_back(&old->second, sound ? &heir->second : nullptr);
+    const auto successor_object = entries.find({name.where, hash});
+    const bool sound = successor_object != entries.end() && successor_object != old &&
+                       successor_object->second.state == object_state::live &&
+                       day.seen(successor_object->first) != nullptr &&
+                       !news.damaged.contains(successor_object->first);
+    if (sound || hash == ulid())
+      marks.emplace_back(&old->second, sound ? &successor_object->second : nullptr);
   }
-  for (const auto& [old, heir] : marks) {
+  for (const auto& [old, successor_object] : marks) {
     set_state(*old, object_state::erased);
-    if (heir == nullptr) continue;
-    old->merged_into = heir->object.name.hash;
-    if (old->object.lost_records <= heir->object.lost_records) continue;
-    heir->object.lost_records = old->object.lost_records;
-    heir->lost_records_accepted = old->lost_records_accepted;
+    if (successor_object == nullptr) continue;
+    old->merged_into = successor_object->object.name.hash;
+    if (old->object.lost_records <= successor_object->object.lost_records) continue;
+    successor_object->object.lost_records = old->object.lost_records;
+    successor_object->lost_records_accepted = old->lost_records_accepted;
   }
 }
 

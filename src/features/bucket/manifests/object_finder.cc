@@ -57,7 +57,7 @@ void object_finder::add_cluster(const stored_cluster& cluster, bool own) {
 
   const auto continues_it = [&](const stored_cluster& other) {
     return std::any_of(other.lives.begin(), other.lives.end(),
-                       [&](const earlier_life& life) { return life.cluster == cluster.id; });
+                       [&](const adopted_cluster& life) { return life.cluster == cluster.id; });
   };
   if (own_ || std::any_of(clusters_.begin(), clusters_.end(), continues_it)) return;
   const std::uint64_t complete_before = last ? (*last + 1) * windows_in_day : what_.from;
@@ -125,7 +125,7 @@ void object_finder::miss_manifests(const stored_cluster& cluster, std::uint64_t 
 // Reports the lines that an adopted cluster had not uploaded before it was lost. Adopting the
 // cluster counts as accepting this loss.
 void object_finder::note_restores(const stored_cluster& cluster) {
-  for (const earlier_life& life : cluster.lives) {
+  for (const adopted_cluster& life : cluster.lives) {
     const auto old = std::find_if(clusters_.begin(), clusters_.end(),
                                   [&](const stored_cluster& c) { return c.id == life.cluster; });
     const auto newest = old == clusters_.end() ? std::nullopt : old->newest_window();
@@ -143,7 +143,7 @@ void object_finder::note_restores(const stored_cluster& cluster) {
 // may have been uploaded under a former ID. The roster still reports any that were discarded.
 topic_floors object_finder::without_former_hours(const topic_floors& since) const {
   std::uint64_t before = what_.unadopted_before;
-  for (const earlier_life& life : clusters_.front().lives) {
+  for (const adopted_cluster& life : clusters_.front().lives) {
     const auto former = std::ranges::find(clusters_, life.cluster, &stored_cluster::id);
     if (life.restored || former == clusters_.end()) continue;
     // A partition leaves the disks only after its day has a manifest (rule B4).

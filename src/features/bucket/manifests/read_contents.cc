@@ -8,8 +8,8 @@ namespace oklog::bucket {
 namespace {
 
 // One page of a listing holds about one month of partitions or ten weekly indexes.
-std::vector<day_span> months_to_list(day_span wanted, std::uint64_t first, std::uint64_t last) {
-  std::vector<day_span> spans;
+std::vector<day_bounds> months_to_list(day_bounds wanted, std::uint64_t first, std::uint64_t last) {
+  std::vector<day_bounds> spans;
   const auto month = [](std::uint64_t day) { return format_day(day).substr(0, 7); };
   for (std::uint64_t day = std::max(wanted.from, first); day <= std::min(wanted.to, last); ++day) {
     if (spans.empty() || month(day) != month(spans.back().from)) spans.push_back({day, day});
@@ -19,13 +19,13 @@ std::vector<day_span> months_to_list(day_span wanted, std::uint64_t first, std::
   return spans;
 }
 
-env::awaitable<result<>> read_cluster(env::environment env, client& from, day_span wanted,
+env::awaitable<result<>> read_cluster(env::environment env, client& from, day_bounds wanted,
                                       caller& by, stored_cluster& known) {
   cluster_lister lister(env, from, nullptr, &by, known);
   CO_TRY_LET(std::vector<std::uint64_t> days, co_await lister.list_days(std::nullopt));
   CO_TRY(co_await lister.list_lives());
   if (days.empty()) {
-    const day_span all{.from = wanted.from};
+    const day_bounds all{.from = wanted.from};
     co_return co_await lister.list_hours(all);
   }
   // The oldest and newest manifests record where the cluster's data begins.
@@ -36,7 +36,7 @@ env::awaitable<result<>> read_cluster(env::environment env, client& from, day_sp
   });
   CO_TRY(co_await lister.read_manifests(std::move(days)));
   const std::uint64_t first = std::min(oldest, known.origin().begin());
-  const std::vector<day_span> months = months_to_list(wanted, first, newest);
+  const std::vector<day_bounds> months = months_to_list(wanted, first, newest);
   const std::uint64_t first_ten = week_of(std::max(wanted.from, first)) / 10;
   const std::uint64_t last_ten = week_of(std::min(wanted.to, newest)) / 10;
   const std::size_t tens = first_ten <= last_ten ? last_ten - first_ten + 1 : 0;
@@ -67,7 +67,7 @@ env::awaitable<result<contents_ptr>> read_contents(env::environment env, client&
     co_return fail(errc::not_found, who + " objects in " + format(from.where()) +
                                         ". Use the same address as the -bucket flag of the nodes");
   }
-  const day_span wanted{day_of(from_window), day_of(to_window)};
+  const day_bounds wanted{day_of(from_window), day_of(to_window)};
   std::vector<stored_cluster> clusters;
   for (std::size_t i = 0; i < ids.size(); ++i) {
     if (i == clusters_max) {
@@ -77,7 +77,7 @@ env::awaitable<result<contents_ptr>> read_contents(env::environment env, client&
     stored_cluster next;
     next.id = ids[i];
     CO_TRY(co_await read_cluster(env, from, wanted, by, next));
-    for (const earlier_life& life : next.lives) {
+    for (const adopted_cluster& life : next.lives) {
       if (std::find(ids.begin(), ids.end(), life.cluster) == ids.end()) ids.push_back(life.cluster);
     }
     clusters.push_back(std::move(next));

@@ -4,18 +4,18 @@
 
 namespace oklog::bucket {
 
-std::string key_of(const ulid& cluster, const earlier_life& life) {
+std::string key_of(const ulid& cluster, const adopted_cluster& life) {
   return folder_of(cluster) + "lives/" + format(life.cluster);
 }
 
 std::optional<ulid> parse_life_key(std::string_view key) {
   const auto cluster = cluster_of(key);
   const auto old = parse_ulid(key.substr(key.rfind('/') + 1));
-  if (!cluster || !old || key_of(*cluster, earlier_life{*old}) != key) return std::nullopt;
+  if (!cluster || !old || key_of(*cluster, adopted_cluster{*old}) != key) return std::nullopt;
   return *old;
 }
 
-std::string life_text(const earlier_life& life) {
+std::string life_text(const adopted_cluster& life) {
   return json_text(ordered_json{{"reason", life.restored ? "restore" : "merge"}}) + "\n";
 }
 

@@ -5,15 +5,15 @@
 namespace oklog::bucket {
 namespace {
 
-bool names_heir(const manifest_entry& entry) {
+bool names_successor(const manifest_entry& entry) {
   return entry.state == object_state::merged ||
          (entry.state == object_state::erased && entry.merged_into != ulid());
 }
 
 // Follows a chain of replacements to its end. Returns null if the chain is broken or circular.
-const manifest_entry* last_heir(const stored_day& day, const manifest_entry& first) {
+const manifest_entry* last_successor(const stored_day& day, const manifest_entry& first) {
   const manifest_entry* at = &first;
-  for (std::size_t steps = 0; at != nullptr && names_heir(*at); ++steps) {
+  for (std::size_t steps = 0; at != nullptr && names_successor(*at); ++steps) {
     if (steps == day.named->entries.size()) return nullptr;
     at = day.entry({at->object.name.where, at->merged_into});
   }
@@ -48,15 +48,15 @@ bool stored_day::is_marked(const manifest_entry& entry) const {
          (object->misdated && entry.state == object_state::erased);
 }
 
-const manifest_entry* stored_day::heir_of(const manifest_entry& merged) const {
-  const manifest_entry* last = last_heir(*this, merged);
+const manifest_entry* stored_day::successor_object_of(const manifest_entry& merged) const {
+  const manifest_entry* last = last_successor(*this, merged);
   const bool lives = last != nullptr && last->state == object_state::live;
   return lives && seen(last->object.name) != nullptr ? last : nullptr;
 }
 
 bool stored_day::is_orphan(const manifest_entry& entry) const {
-  if (!names_heir(entry) || heir_of(entry) != nullptr) return false;
-  const manifest_entry* last = last_heir(*this, entry);
+  if (!names_successor(entry) || successor_object_of(entry) != nullptr) return false;
+  const manifest_entry* last = last_successor(*this, entry);
   if (last == nullptr) return true;
   // The replacement of an erased object may have fewer topics, so it may expire earlier.
   if (entry.state == object_state::erased && last->state == object_state::expired) return false;

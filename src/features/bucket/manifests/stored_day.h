@@ -45,7 +45,7 @@ struct stored_day {
   bool is_marked(const manifest_entry& entry) const;
   // Returns the live object that replaces a merged or erased object. Returns null if the
   // replacement is lost or if all the records were erased.
-  const manifest_entry* heir_of(const manifest_entry& merged) const;
+  const manifest_entry* successor_object_of(const manifest_entry& merged) const;
   // Returns true if the entry is merged or erased and its replacement is lost.
   bool is_orphan(const manifest_entry& entry) const;
   // Returns true if the object exists in the bucket and queries must read it.

@@ -57,7 +57,7 @@ env::awaitable<void> bucket_eraser::round() {
   }
 }
 
-std::vector<bucket_eraser::job> bucket_eraser::due_now(const erasure_survey& survey) {
+std::vector<bucket_eraser::job> bucket_eraser::due_now(const erasure_inventory& survey) {
   // Wait twice as long as usual, because other stores' work shows only in a manifest or deletion.
   const duration patience = 2 * context_.turn_for("deletions");
   std::vector<ulid> changeable;
@@ -181,17 +181,18 @@ env::awaitable<result<>> bucket_eraser::replace(const suspect_object& suspect) {
                        bytes_text(2 * old.bytes));
   }
   const erased_ptr listed = context_.erasures.in_force()->listed;
-  CO_TRY_LET(const std::optional<bucket::object_name> heir,
+  CO_TRY_LET(const std::optional<bucket::object_name> successor_object,
              co_await bucket::rewrite_object(context_.env, context_.client, old, listed, dirs_,
                                              context_.store.log().writes_templates()));
   rewritten_.add();
-  const std::string heir_key = heir ? bucket::key_of(old.cluster, *heir) : "";
+  const std::string successor_key =
+      successor_object ? bucket::key_of(old.cluster, *successor_object) : "";
   context_.env.log.info("rewrote an object to remove erased lines",
-                        {{"old", old.key()}, {"new", heir_key}});
-  ledger_.note_replaced(old.key(), heir ? heir->hash : ulid());
-  if (!heir) co_return result<>();
-  ledger_.note_passed(heir_key, {bucket::mark_of_hour(*listed, old.name.where.window), {}});
-  co_await context_.cache.forget(heir_key);
+                        {{"old", old.key()}, {"new", successor_key}});
+  ledger_.note_replaced(old.key(), successor_object ? successor_object->hash : ulid());
+  if (!successor_object) co_return result<>();
+  ledger_.note_passed(successor_key, {bucket::mark_of_hour(*listed, old.name.where.window), {}});
+  co_await context_.cache.forget(successor_key);
   co_return co_await context_.index.refresh_day(old.cluster, bucket::day_of(old.name.where.window));
 }
 

@@ -37,7 +37,7 @@ class bucket_eraser {
   };
 
   env::awaitable<void> round();
-  std::vector<job> due_now(const erasure_survey& survey);
+  std::vector<job> due_now(const erasure_inventory& survey);
   bool is_paused(const std::string& key) const;
   // Records the outcome of an attempt, and returns false if the round should end.
   bool note_outcome(const std::string& key, const result<>& outcome);

@@ -1,14 +1,14 @@
 #include "features/bucket/node/bucket_feature.h"
 
+#include "features/bucket/node/bucket_commands.h"
 #include "features/bucket/node/bucket_holder.h"
-#include "features/bucket/node/bucket_orders.h"
 #include "features/bucket/node/bucket_remains.h"
 #include "features/bucket/node/bucket_report.h"
 #include "features/bucket/node/bucket_verifier.h"
 #include "features/bucket/node/cache_cleaner.h"
 #include "features/bucket/node/manifest_keeper.h"
 #include "features/bucket/node/turns.h"
-#include "features/bucket/node/week_keeper.h"
+#include "features/bucket/node/weekly_indexer.h"
 #include "node/cluster/new_formats.h"
 #include "node/query/query_services.h"
 #include "oklog/env/repeat.h"
@@ -119,14 +119,14 @@ class bucket_feature::impl {
   bucket_watch watch_;
   uploader uploader_;
   bucket_report report_;
-  week_keeper weeks_;
+  weekly_indexer weeks_;
   erasure_ledger erased_{context_};
   manifest_keeper manifests_{context_, erased_, former_ids_};
   bucket_eraser eraser_;
   cache_cleaner cleaner_{context_, erased_};
   version_eraser versions_{context_, erased_, manifests_};
   bucket_remains remains_{context_, erased_, eraser_, archive_, manifests_, versions_};
-  bucket_orders orders_{context_, watch_, manifests_, versions_, former_ids_};
+  bucket_commands orders_{context_, watch_, manifests_, versions_, former_ids_};
 };
 
 bucket_feature::bucket_feature(const node_core& core) : core_(core) {

@@ -14,7 +14,7 @@ namespace {
 constexpr duration look_for_listing_every = std::chrono::milliseconds(20);
 
 // Returns true if the query has every store's catalogue, and thus knows all retention cutoffs.
-bool all_stores_pinned(const bucket_question& what) {
+bool all_stores_pinned(const bucket_search_request& what) {
   return std::ranges::all_of(what.roster.counted(), [&what](const cluster::store_entry* e) {
     const std::string id = format(e->id);
     return std::ranges::any_of(what.disks,
@@ -22,7 +22,7 @@ bool all_stores_pinned(const bucket_question& what) {
   });
 }
 
-bool is_on_a_disk(const bucket::stored_object& object, const bucket_question& what) {
+bool is_on_a_disk(const bucket::stored_object& object, const bucket_search_request& what) {
   return std::ranges::any_of(what.disks, [&object](const store_catalogue* held) {
     const catalogue_partition* const p = held->find(object.name.where);
     return p != nullptr && is_copy_of(object, *p);
@@ -40,7 +40,7 @@ copy_digest copy_digest_of(const bucket::stored_object& o) {
 
 // Reports the unadopted objects that overlap the hours of `question`.
 coverage unadopted_gaps(const std::vector<unadopted_objects>& all,
-                        const bucket_question& question) {
+                        const bucket_search_request& question) {
   coverage gaps;
   for (const unadopted_objects& objects : all) {
     if (question.to < objects.from || objects.to < question.from) continue;
@@ -107,7 +107,7 @@ std::string bucket_holder::why_unlisted() const {
   return trouble.empty() ? why + ". Try again shortly" : why + ": " + trouble;
 }
 
-bucket_findings bucket_holder::find(const bucket_question& what) const {
+bucket_findings bucket_holder::find(const bucket_search_request& what) const {
   const bucket_reach reach = reach_of(what.asked, what.roster);
   bucket_findings found;
   if (what.from < reach.disks_from) {
@@ -239,8 +239,8 @@ std::unique_ptr<old_hours_visit> bucket_holder::visit(const query& q, bool may_e
 
 std::vector<copy_digest> bucket_holder::beyond(const std::vector<const store_catalogue*>& disks,
                                                accounting& who) const {
-  const bucket_question what{nullptr, who.from_ms / window_ms, who.to_ms / window_ms, who.roster,
-                             disks};
+  const bucket_search_request what{nullptr, who.from_ms / window_ms, who.to_ms / window_ms,
+                                   who.roster, disks};
   const bucket_findings found = find(what);
   who.bucket_answered = found.consulted;
   // Omit the object names, because clients that may read only some topics also see this message.

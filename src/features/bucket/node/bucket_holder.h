@@ -14,7 +14,7 @@ namespace oklog::node {
 // How long a query for old data waits for the node's first listing of the bucket.
 inline constexpr duration first_listing_wait = std::chrono::seconds(3);
 
-struct bucket_question {
+struct bucket_search_request {
   const query* asked;  // Null selects all topics.
   std::uint64_t from;  // The first and last hour, inclusive.
   std::uint64_t to;
@@ -39,7 +39,7 @@ class bucket_holder final : public old_hours {
   bucket_holder(const bucket_context& context, const former_ids& former)
       : context_(context), former_(former) {}
 
-  bucket_findings find(const bucket_question& what) const;
+  bucket_findings find(const bucket_search_request& what) const;
   // Waits until the node has first listed the bucket, if a query from hour `window` must read it.
   env::awaitable<void> await_first_listing(const query& q, std::uint64_t window,
                                            const cluster::roster& who) const;

@@ -6,11 +6,11 @@
 #include "features/bucket/node/bucket_eraser.h"
 #include "features/bucket/node/erasure_archive.h"
 #include "features/bucket/node/version_eraser.h"
-#include "node/erasures/erasure_place.h"
+#include "node/erasures/erasure_location.h"
 
 namespace oklog::node {
 
-class bucket_remains final : public erasure_place {
+class bucket_remains final : public erasure_location {
  public:
   // The arguments must outlive this object.
   bucket_remains(const bucket_context& context, const erasure_ledger& ledger,

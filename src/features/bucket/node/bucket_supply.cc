@@ -2,8 +2,8 @@
 
 namespace oklog::node {
 
-env::awaitable<std::optional<span_supply::span>> bucket_supply::next(const scan_plan&) {
-  std::optional<bucket::search_span> found = co_await search_.next_span();
+env::awaitable<std::optional<block_supplier::span>> bucket_supply::next(const scan_plan&) {
+  std::optional<bucket::search_range> found = co_await search_.next_span();
   co_await visit_.excuse_expired(search_);
   done_ = !found;
   if (!found) co_return std::nullopt;

@@ -4,11 +4,11 @@
 
 #include "features/bucket/node/bucket_visit.h"
 #include "features/bucket/search/object_search.h"
-#include "node/query/span_supply.h"
+#include "node/query/block_supplier.h"
 
 namespace oklog::node {
 
-class bucket_supply final : public span_supply {
+class bucket_supply final : public block_supplier {
  public:
   // Both arguments must outlive this object.
   bucket_supply(bucket_visit& visit, bucket::object_search& search)

@@ -65,13 +65,14 @@ env::awaitable<result<>> bucket_sweeper::sweep_day(ulid cluster, std::uint64_t d
   const std::vector<bucket::garbage> found = garbage_now(cluster, day, ages);
   for (const bucket::garbage& one : found) {
     if (was_refused_lately(one.key)) continue;
-    if (one.heir) {
-      const auto footer = co_await bucket::read_footer(context_.env, context_.client, cluster,
-                                                       one.heir->name, one.heir->bytes);
+    if (one.successor_object) {
+      const auto footer =
+          co_await bucket::read_footer(context_.env, context_.client, cluster,
+                                       one.successor_object->name, one.successor_object->bytes);
       if (!footer && footer.error().code == errc::unavailable) co_return footer.error();
       if (!footer) {
         const error why =
-            with_context(one.heir->key() + " (the replacement object)", footer.error());
+            with_context(one.successor_object->key() + " (the replacement object)", footer.error());
         refused_[one.key] = {context_.env.clock.boot(), why.what};
         continue;
       }

@@ -32,7 +32,7 @@ env::awaitable<std::shared_ptr<own_part>> bucket_visit::pin(
     from = q_.from;
     to = q_.to;
   }
-  const bucket_question what{&q_, window_of(from), window_of(to), roster, std::move(disks)};
+  const bucket_search_request what{&q_, window_of(from), window_of(to), roster, std::move(disks)};
   const bool later = for_matches && may_end_early_;
   const std::uint64_t first_needed = later ? what.to : what.from;
   co_await holder_.await_first_listing(q_, first_needed, roster);

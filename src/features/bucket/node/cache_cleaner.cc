@@ -8,7 +8,7 @@
 namespace oklog::node {
 namespace {
 
-std::set<hash128> harmless_keys(const erasure_survey& survey) {
+std::set<hash128> harmless_keys(const erasure_inventory& survey) {
   std::set<hash128> keys;
   if (!survey.contents) return keys;
   for (const bucket::stored_cluster& cluster : survey.contents->clusters()) {

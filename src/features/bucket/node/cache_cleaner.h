@@ -7,11 +7,11 @@
 #include <string>
 
 #include "features/bucket/node/erasure_ledger.h"
-#include "node/erasures/erasure_place.h"
+#include "node/erasures/erasure_location.h"
 
 namespace oklog::node {
 
-class cache_cleaner final : public erasure_place {
+class cache_cleaner final : public erasure_location {
  public:
   // Both arguments must outlive the cleaner.
   cache_cleaner(const bucket_context& context, const erasure_ledger& ledger);

@@ -16,7 +16,7 @@ bool has_records_in_week(const erased_records& listed, const bucket::stored_week
 wall_time last_adoption(const bucket::contents& known) {
   wall_time last{};
   for (const bucket::stored_cluster& cluster : known.clusters()) {
-    for (const bucket::earlier_life& life : cluster.lives) last = std::max(last, life.adopted);
+    for (const bucket::adopted_cluster& life : cluster.lives) last = std::max(last, life.adopted);
   }
   return last;
 }
@@ -58,7 +58,7 @@ survey_ptr erasure_ledger::survey() const {
   const bucket::contents_ptr known = context_.index.current();
   const erasures_ptr erasures = context_.erasures.in_force();
   if (survey_ && survey_->contents == known && survey_->erasures == erasures) return survey_;
-  auto made = std::make_shared<erasure_survey>();
+  auto made = std::make_shared<erasure_inventory>();
   made->contents = known;
   made->erasures = erasures;
   if (known && !erasures->each.empty()) {
@@ -71,7 +71,7 @@ survey_ptr erasure_ledger::survey() const {
   return survey_;
 }
 
-void erasure_ledger::add_day(erasure_survey& to, const ulid& cluster,
+void erasure_ledger::add_day(erasure_inventory& to, const ulid& cluster,
                              const bucket::stored_day& day) const {
   const wall_time adopted =
       cluster == context_.index.cluster() ? wall_time() : last_adoption(*to.contents);
@@ -85,8 +85,10 @@ void erasure_ledger::add_day(erasure_survey& to, const ulid& cluster,
     suspect_object suspect{day.describe(cluster, seen), std::move(concern), *stage, !!day.named,
                            passed};
     if (state_in_force(day, seen.name) == bucket::object_state::merged) {
-      const bucket::manifest_entry* heir = day.heir_of(*day.entry(seen.name));
-      suspect.merged_into = heir != nullptr ? heir->object.name.hash : ulid();
+      const bucket::manifest_entry* successor_object =
+          day.successor_object_of(*day.entry(seen.name));
+      suspect.merged_into =
+          successor_object != nullptr ? successor_object->object.name.hash : ulid();
     }
     to.objects.push_back(std::move(suspect));
   }
@@ -121,11 +123,11 @@ std::optional<object_stage> erasure_ledger::stage_of(const ulid& cluster,
     if (!delayed) return object_stage::expiring;
   }
   if (state == bucket::object_state::given_up) return object_stage::unreadable;
-  if (heir_of(cluster, day, name)) return object_stage::replaced;
+  if (successor_object_of(cluster, day, name)) return object_stage::replaced;
   return holding ? object_stage::holding : object_stage::unchecked;
 }
 
-void erasure_ledger::add_weeks(erasure_survey& to) const {
+void erasure_ledger::add_weeks(erasure_inventory& to) const {
   const erased_records& listed = *to.erasures->listed;
   const auto is_left_over = [&](const bucket::object_name& name) {
     return bucket::meets_hours(listed, name.where.window, name.where.window) &&
@@ -148,12 +150,14 @@ const erasure_ledger::finding* erasure_ledger::finding_of(const std::string& key
 }
 
 // Returns the replacement that this store uploaded, provided that the replacement is still live.
-std::optional<ulid> erasure_ledger::heir_of(const ulid& cluster, const bucket::stored_day& day,
-                                            const bucket::object_name& name) const {
+std::optional<ulid> erasure_ledger::successor_object_of(const ulid& cluster,
+                                                        const bucket::stored_day& day,
+                                                        const bucket::object_name& name) const {
   const finding* found = finding_of(bucket::key_of(cluster, name));
-  if (found == nullptr || !found->heir) return std::nullopt;
-  const bool stands = *found->heir == ulid() || day.is_needed({name.where, *found->heir});
-  return stands ? found->heir : std::nullopt;
+  if (found == nullptr || !found->successor_object) return std::nullopt;
+  const bool stands =
+      *found->successor_object == ulid() || day.is_needed({name.where, *found->successor_object});
+  return stands ? found->successor_object : std::nullopt;
 }
 
 void erasure_ledger::note_passed(const std::string& key, const bucket::erasure_marks& marks) {
@@ -166,8 +170,8 @@ void erasure_ledger::note_holding(const std::string& key) {
   survey_.reset();
 }
 
-void erasure_ledger::note_replaced(const std::string& key, const ulid& heir) {
-  findings_[key] = {{}, false, true, heir};
+void erasure_ledger::note_replaced(const std::string& key, const ulid& successor_object) {
+  findings_[key] = {{}, false, true, successor_object};
   survey_.reset();
 }
 
@@ -199,8 +203,8 @@ bool erasure_ledger::add_news(const bucket::stored_day& day, bucket::manifest_ne
     const finding* found = finding_of(bucket::key_of(news.cluster, seen.name));
     if (found == nullptr || state_in_force(day, seen.name) > bucket::object_state::live) continue;
     const bucket::manifest_entry* entry = day.entry(seen.name);
-    if (const auto heir = heir_of(news.cluster, day, seen.name)) {
-      news.erased[seen.name] = *heir;
+    if (const auto successor_object = successor_object_of(news.cluster, day, seen.name)) {
+      news.erased[seen.name] = *successor_object;
     } else if (!found->holding && !found->written &&
                (entry == nullptr || !marks_of(*entry).covers(found->passed))) {
       news.checked[seen.name] = found->passed;
@@ -228,12 +232,14 @@ std::vector<bucket::garbage> erasure_ledger::unlisted_garbage(const bucket::stor
   if (!now || *now + times.hold >= manifest_due || cluster.last_listed_day() >= day.day)
     return found;
   for (const bucket::seen_object& seen : day.objects) {
-    const auto hash = heir_of(cluster.id, day, seen.name);
+    const auto hash = successor_object_of(cluster.id, day, seen.name);
     if (!hash) continue;
-    const bucket::seen_object* heir = day.seen({seen.name.where, *hash});
-    if (heir != nullptr && *now - heir->modified < times.erased_stays()) continue;
+    const bucket::seen_object* successor_object = day.seen({seen.name.where, *hash});
+    if (successor_object != nullptr && *now - successor_object->modified < times.erased_stays())
+      continue;
     found.push_back({bucket::key_of(cluster.id, seen.name)});
-    if (heir != nullptr) found.back().heir = day.describe(cluster.id, *heir);
+    if (successor_object != nullptr)
+      found.back().successor_object = day.describe(cluster.id, *successor_object);
   }
   return found;
 }

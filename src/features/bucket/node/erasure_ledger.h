@@ -45,13 +45,13 @@ struct suspect_week {
   bool concerns(const erasure_in_force& e) const;
 };
 
-struct erasure_survey {
+struct erasure_inventory {
   bucket::contents_ptr contents;  // Null before the first listing.
   erasures_ptr erasures;
   std::vector<suspect_object> objects;
   std::vector<suspect_week> weeks;
 };
-using survey_ptr = std::shared_ptr<const erasure_survey>;
+using survey_ptr = std::shared_ptr<const erasure_inventory>;
 
 class erasure_ledger {
  public:
@@ -65,7 +65,7 @@ class erasure_ledger {
   void note_passed(const std::string& key, const bucket::erasure_marks& marks);
   void note_holding(const std::string& key);
   // `heir` is the hash of the object with the remaining records, or zero if no records remain.
-  void note_replaced(const std::string& key, const ulid& heir);
+  void note_replaced(const std::string& key, const ulid& successor_object);
   void note_week(const std::string& folder, std::vector<bucket::object_name> objects);
   // Records a weekly index whose head object is damaged or missing.
   void note_unknown_week(const std::string& folder);
@@ -87,19 +87,19 @@ class erasure_ledger {
     bucket::erasure_marks passed;
     bool written = false;  // True once a manifest has the finding.
     bool holding = false;
-    std::optional<ulid> heir;
+    std::optional<ulid> successor_object;
   };
 
   const finding* finding_of(const std::string& key) const;
-  std::optional<ulid> heir_of(const ulid& cluster, const bucket::stored_day& day,
-                              const bucket::object_name& name) const;
+  std::optional<ulid> successor_object_of(const ulid& cluster, const bucket::stored_day& day,
+                                          const bucket::object_name& name) const;
   bucket::erasure_marks passed_by(const ulid& cluster, const bucket::stored_day& day,
                                   const bucket::object_name& name,
                                   const bucket::erasure_marks& wanted) const;
   std::optional<object_stage> stage_of(const ulid& cluster, const bucket::stored_day& day,
                                        const bucket::object_name& name, bool passed_all) const;
-  void add_day(erasure_survey& to, const ulid& cluster, const bucket::stored_day& day) const;
-  void add_weeks(erasure_survey& to) const;
+  void add_day(erasure_inventory& to, const ulid& cluster, const bucket::stored_day& day) const;
+  void add_weeks(erasure_inventory& to) const;
 
   const bucket_context& context_;
   std::map<std::string, finding> findings_;  // Keyed by object key.

@@ -19,7 +19,7 @@ env::awaitable<result<>> write_id_record(document_keeper& documents, ulid id,
 }  // namespace
 
 env::awaitable<result<>> record_cluster_id(document_keeper& documents, ulid id) {
-  if (id == ulid() || documents.shelf().find(bucket::id_record_title(id)) != nullptr) {
+  if (id == ulid() || documents.document_set().find(bucket::id_record_title(id)) != nullptr) {
     co_return result<>();
   }
   co_return co_await write_id_record(documents, id, bucket::id_record());
@@ -36,7 +36,7 @@ void former_ids::list_soon() {
 std::map<ulid, bucket::id_record> former_ids::records() const {
   const ulid own = identity_of(context_.members.self().data).cluster;
   if (own == ulid()) return {};
-  std::map<ulid, bucket::id_record> all = bucket::id_records(documents_.shelf());
+  std::map<ulid, bucket::id_record> all = bucket::id_records(documents_.document_set());
   // Gossip announces a joining node's former ID before the node's documents arrive.
   for (const cluster::member& m : context_.members.others()) {
     all.try_emplace(id_offer_of(m.data).lone_id);
@@ -127,10 +127,10 @@ env::awaitable<result<bucket::content_totals>> former_ids::list_objects(ulid id)
     bucket::stored_cluster next;
     next.id = ids[i];
     bucket::cluster_lister lister(context_.env, context_.client, nullptr, nullptr, next);
-    const bucket::day_span all_days;
+    const bucket::day_bounds all_days;
     CO_TRY(co_await lister.list_hours(all_days));
     CO_TRY(co_await lister.list_lives());
-    for (const bucket::earlier_life& life : next.lives) {
+    for (const bucket::adopted_cluster& life : next.lives) {
       const bool is_searched = life.cluster == context_.index.cluster() || is_adopted(life.cluster);
       if (!is_searched && std::ranges::count(ids, life.cluster) == 0) ids.push_back(life.cluster);
     }

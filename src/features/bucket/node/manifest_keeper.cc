@@ -20,9 +20,9 @@ std::string first_names(const std::vector<std::string>& names) {
   return names.size() > names_in_a_notice ? text + ", ..." : text;
 }
 
-api::bucket_life life_of(const bucket::stored_cluster& cluster) {
+api::cluster_usage life_of(const bucket::stored_cluster& cluster) {
   const bucket::content_totals totals = bucket::contents({cluster}, false).totals();
-  api::bucket_life life;
+  api::cluster_usage life;
   life.id = cluster.id;
   life.objects = totals.objects;
   life.bytes = totals.bytes;
@@ -158,10 +158,10 @@ void manifest_keeper::add_status(api::node_status& s) const {
                                                  {"reason", refused.begin()->second.why}}));
   }
   for (const ulid& id : lives_.still_running()) {
-    s.attention.push_back(
-        make_notice("bucket_adopted_cluster_runs",
-                    {{"id", format(id)},
-                     {"key", bucket::key_of(context_.index.cluster(), bucket::earlier_life{id})}}));
+    s.attention.push_back(make_notice(
+        "bucket_adopted_cluster_runs",
+        {{"id", format(id)},
+         {"key", bucket::key_of(context_.index.cluster(), bucket::adopted_cluster{id})}}));
   }
   std::vector<std::string> others;
   for (const ulid& id : known->strangers()) {

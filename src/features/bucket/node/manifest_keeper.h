@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "features/bucket/node/bucket_sweeper.h"
-#include "features/bucket/node/cluster_lives.h"
 #include "features/bucket/node/manifest_writer.h"
+#include "features/bucket/node/owned_cluster_ids.h"
 #include "oklog/api/status_api.h"
 
 namespace oklog::node {
@@ -20,7 +20,7 @@ class manifest_keeper {
   env::awaitable<void> run();
   void add_status(api::node_status& s) const;
 
-  // These functions forward to `cluster_lives` and `bucket_sweeper`.
+  // These functions forward to `owned_cluster_ids` and `bucket_sweeper`.
   std::vector<ulid> changeable(const bucket::contents& known) const {
     return lives_.changeable(known);
   }
@@ -44,7 +44,7 @@ class manifest_keeper {
 
   const bucket_context& context_;
   const former_ids& former_;
-  cluster_lives lives_;
+  owned_cluster_ids lives_;
   times_ledger times_;
   merge_prover prover_;
   manifest_writer writer_;

@@ -41,7 +41,7 @@ env::awaitable<result<times_ledger::records>> times_ledger::read(ulid cluster, r
 env::awaitable<result<>> times_ledger::read_restored(bucket::contents_ptr known) {
   std::erase_if(restored_, [&](const auto& old) { return known->cluster(old.first) == nullptr; });
   for (const bucket::stored_cluster& cluster : known->clusters()) {
-    for (const bucket::earlier_life& life : cluster.lives) {
+    for (const bucket::adopted_cluster& life : cluster.lives) {
       if (life.cluster == known->clusters().front().id) continue;
       on_record_since_[life.cluster] = life.adopted;
       if (!life.restored || restored_.contains(life.cluster)) continue;
@@ -54,7 +54,7 @@ env::awaitable<result<>> times_ledger::read_restored(bucket::contents_ptr known)
   }
   // If a restored cluster had an earlier ID before a merge, that ID gets the same periods.
   for (const bucket::stored_cluster& cluster : known->clusters()) {
-    for (const bucket::earlier_life& life : cluster.lives) {
+    for (const bucket::adopted_cluster& life : cluster.lives) {
       if (!life.restored && restored_.contains(cluster.id)) {
         restored_[life.cluster] = restored_[cluster.id];
       }

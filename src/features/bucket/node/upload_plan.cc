@@ -85,7 +85,7 @@ bool upload_plan::is_missing(const bucket::contents& known, const bucket::object
   const bucket::manifest_entry* entry = day ? day->entry(name) : nullptr;
   if (entry != nullptr && day->is_marked(*entry)) {
     // Skip a merged object (rule B9), unless the replica cannot be deleted without it (rule B3).
-    if (u != urgency::about_to_go && day->heir_of(*entry) != nullptr) return false;
+    if (u != urgency::about_to_go && day->successor_object_of(*entry) != nullptr) return false;
     // The object must be uploaded again before a manifest will list it as live.
     ledger_.note_fault(name, object_fault::damaged);
   }

@@ -40,7 +40,7 @@ class remaining_versions {
   std::map<std::string, some> by_reason_;
 };
 
-bool has_objects_left(const erasure_survey& survey, const erasure_in_force& e) {
+bool has_objects_left(const erasure_inventory& survey, const erasure_in_force& e) {
   const auto concerned = [&e](const auto& suspect) { return suspect.concerns(e); };
   return std::ranges::any_of(survey.objects, concerned) ||
          std::ranges::any_of(survey.weeks, concerned);
@@ -118,7 +118,8 @@ env::awaitable<result<>> version_eraser::go_through(pass& p) {
 }
 
 // Puts unfinished erasures first, so that finished ones do not report versions about to be deleted.
-std::vector<erasure_in_force> version_eraser::due_now(const erasure_survey& survey, bool ordered) {
+std::vector<erasure_in_force> version_eraser::due_now(const erasure_inventory& survey,
+                                                      bool ordered) {
   std::vector<erasure_in_force> due;
   if (!survey.contents) return due;
   std::map<ulid, finding> still_true;

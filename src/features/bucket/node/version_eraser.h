@@ -10,7 +10,7 @@
 #include "features/bucket/erasing/old_versions.h"
 #include "features/bucket/node/erasure_ledger.h"
 #include "features/bucket/node/manifest_keeper.h"
-#include "node/erasures/erasure_place.h"
+#include "node/erasures/erasure_location.h"
 #include "oklog/env/event.h"
 
 namespace oklog::node {
@@ -51,7 +51,7 @@ class version_eraser {
 
   env::awaitable<void> round();
   env::awaitable<result<>> go_through(pass& p);
-  std::vector<erasure_in_force> due_now(const erasure_survey& survey, bool ordered);
+  std::vector<erasure_in_force> due_now(const erasure_inventory& survey, bool ordered);
   env::awaitable<result<>> look_after(pass& p, const erasure_in_force& e);
   env::awaitable<bool> may_have_versions(pass& p);
   // Describes a failure for the receipt. Returns "" if the failure shows that no versions exist.

@@ -24,7 +24,7 @@ struct content_range {
   std::optional<std::uint64_t> first;
   std::optional<std::uint64_t> total;
 };
-content_range content_range_of(const s3_answer& answer) {
+content_range content_range_of(const s3_response& answer) {
   std::string_view rest = find(answer.headers, "Content-Range").value_or("");
   take_until(rest, ' ');
   std::string_view range = take_until(rest, '/');
@@ -85,7 +85,7 @@ class client::impl {
   }
   env::awaitable<result<listing_page>> list_page(const list_request& what, http::parameter from,
                                                  caller* by);
-  env::awaitable<result<s3_answer>> read(s3_call request);
+  env::awaitable<result<s3_response>> read(s3_call request);
 
   env::environment env;
   const std::string prefix;  // Includes the trailing slash.
@@ -96,7 +96,7 @@ class client::impl {
   bool generations = false;  // The server names versions as Google Cloud Storage does.
 };
 
-env::awaitable<result<s3_answer>> client::impl::read(s3_call request) {
+env::awaitable<result<s3_response>> client::impl::read(s3_call request) {
   std::string key = request.key.substr(prefix.size());
   const bool hurried = request.by != nullptr && request.by->hurried;
   auto answer = co_await link.send(std::move(request));
@@ -117,7 +117,7 @@ env::awaitable<result<listing_page>> client::impl::list_page(const list_request&
   if (what.folders) request.query.push_back({"delimiter", "/"});
   if (!from.value.empty()) request.query.push_back(std::move(from));
   request.answer_bytes_max = listing_page_bytes_max;
-  CO_TRY_LET(const s3_answer answer, co_await link.send(std::move(request)));
+  CO_TRY_LET(const s3_response answer, co_await link.send(std::move(request)));
   co_return co_await env::offload(env.loop, [&] { return parse_listing(answer.body); });
 }
 
@@ -152,7 +152,7 @@ env::awaitable<result<std::string>> client::get(std::string key, std::uint64_t b
                                                 caller* by) {
   s3_call request = impl_->call(operation::get, key, by);
   request.answer_bytes_max = bytes_max;
-  CO_TRY_LET(s3_answer answer, co_await impl_->read(std::move(request)));
+  CO_TRY_LET(s3_response answer, co_await impl_->read(std::move(request)));
   co_return std::move(answer.body);
 }
 
@@ -161,13 +161,13 @@ env::awaitable<result<fetched_range>> client::get(std::string key, byte_range ra
   s3_call request = impl_->call(operation::get, key, by);
   request.range = range;
   request.answer_bytes_max = range.size;
-  CO_TRY_LET(s3_answer answer, co_await impl_->read(request));
+  CO_TRY_LET(s3_response answer, co_await impl_->read(request));
   const std::uint64_t got = answer.body.size();
   if (answer.status == 200) co_return fetched_range{std::move(answer.body), got};
   if (answer.status == 416 && range.offset > 0 && !content_range_of(answer).total) {
     request.range = byte_range{0, 1};  // Not every server includes the object's size in a 416.
     request.answer_bytes_max = 1;
-    CO_TRY_LET(const s3_answer first, co_await impl_->link.send(request));
+    CO_TRY_LET(const s3_response first, co_await impl_->link.send(request));
     co_return fetched_range{"", content_range_of(first).total.value_or(first.body.size())};
   }
   const content_range said = content_range_of(answer);
@@ -211,7 +211,7 @@ env::awaitable<result<bool>> client::get_versioning() {
   s3_call request = impl_->call(operation::get_versioning, "");
   request.key.clear();
   request.query = {{"versioning", ""}};
-  CO_TRY_LET(const s3_answer answer, co_await impl_->link.send(std::move(request)));
+  CO_TRY_LET(const s3_response answer, co_await impl_->link.send(std::move(request)));
   CO_TRY_LET(impl_->versioning, parse_versioning(answer.body));
   co_return keeps_versions();
 }
@@ -228,7 +228,7 @@ env::awaitable<result<std::vector<object_version>>> client::list_versions(std::s
     if (!last.next_key.empty()) request.query.push_back({key_marker, last.next_key});
     if (!last.next_id.empty()) request.query.push_back({id_marker, last.next_id});
     request.answer_bytes_max = listing_page_bytes_max;
-    CO_TRY_LET(const s3_answer answer, co_await impl_->link.send(std::move(request)));
+    CO_TRY_LET(const s3_response answer, co_await impl_->link.send(std::move(request)));
     const auto parse = [&] { return parse_versions(answer.body); };
     CO_TRY_LET(versions_page page, co_await env::offload(impl_->env.loop, parse));
     if (!page.found.empty()) impl_->generations = page.generations;

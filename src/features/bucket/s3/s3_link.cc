@@ -113,7 +113,7 @@ std::optional<wall_time> s3_link::clock() const {
   return wall_time(env_.clock.boot().time_since_epoch() + *server_time_);
 }
 
-env::awaitable<result<s3_answer>> s3_link::send(s3_call call) {
+env::awaitable<result<s3_response>> s3_link::send(s3_call call) {
   const bool hurried = call.by != nullptr && call.by->hurried;
   auto sending = hurried ? try_in_a_hurry(call) : keep_trying(call);
   auto answer = co_await std::move(sending);
@@ -124,8 +124,8 @@ env::awaitable<result<s3_answer>> s3_link::send(s3_call call) {
   co_return answer;
 }
 
-env::awaitable<result<s3_answer>> s3_link::try_in_a_hurry(const s3_call& call) {
-  std::optional<result<s3_answer>> first;
+env::awaitable<result<s3_response>> s3_link::try_in_a_hurry(const s3_call& call) {
+  std::optional<result<s3_response>> first;
   const std::function<env::awaitable<void>()> one_try = [&] { return try_into(call, first); };
   const result<> heard = co_await silence_.run(one_try);
   if (first) co_return std::move(*first);
@@ -134,7 +134,7 @@ env::awaitable<result<s3_answer>> s3_link::try_in_a_hurry(const s3_call& call) {
 }
 
 env::awaitable<void> s3_link::try_into(const s3_call& call,
-                                       std::optional<result<s3_answer>>& first) {
+                                       std::optional<result<s3_response>>& first) {
   auto answer = co_await keep_trying(call);
   if (!first && (answer || answer.error().code != errc::cancelled)) first = std::move(answer);
 }
@@ -159,7 +159,7 @@ env::awaitable<error> s3_link::look_up(const s3_call& call, error refusal) {
   co_return refusal;
 }
 
-env::awaitable<result<s3_answer>> s3_link::keep_trying(const s3_call& call) {
+env::awaitable<result<s3_response>> s3_link::keep_trying(const s3_call& call) {
   if (!server_) co_return with_context("-bucket.endpoint", server_.error());
   if (server_->tls || fold_ascii(options_.role.url).starts_with("https:")) {
     const result<> trusted = co_await trust_.open(env_, options_.ca);
@@ -216,7 +216,7 @@ env::awaitable<s3_link::attempt> s3_link::exchange(const s3_call& call, access_k
   if (status / 100 != 2) {
     const auto body = co_await answer->read_all(error_body_bytes_max);
     if (!body && body.error().code != errc::invalid) co_return broken(body.error());
-    if (status == 416 && call.range) co_return attempt{s3_answer{status, answer->headers(), ""}};
+    if (status == 416 && call.range) co_return attempt{s3_response{status, answer->headers(), ""}};
     refusal no = read_refusal(call.what, status, answer->headers(), body ? *body : std::string(),
                               options_, keys);
     co_return attempt{std::move(no.why), no.remedy};
@@ -228,7 +228,7 @@ env::awaitable<s3_link::attempt> s3_link::exchange(const s3_call& call, access_k
     refusal no = read_refusal(call.what, 500, answer->headers(), *body, options_, keys);
     co_return attempt{std::move(no.why), no.remedy};
   }
-  if (body) co_return attempt{s3_answer{status, answer->headers(), std::move(*body)}};
+  if (body) co_return attempt{s3_response{status, answer->headers(), std::move(*body)}};
   if (body.error().code != errc::invalid) co_return broken(body.error());
   co_return attempt{fail(errc::corruption, body.error().what)};
 }

@@ -10,7 +10,7 @@
 #include "features/bucket/s3/body_hashes.h"
 #include "features/bucket/s3/key_source.h"
 #include "features/bucket/s3/refusal.h"
-#include "features/bucket/s3/request_turns.h"
+#include "features/bucket/s3/request_limiter.h"
 #include "features/bucket/s3/server_trust.h"
 #include "features/bucket/s3/silence_watch.h"
 #include "oklog/http/client.h"
@@ -30,7 +30,7 @@ struct s3_call {
 };
 
 // A response with status 2xx, or 416 for a range request.
-struct s3_answer {
+struct s3_response {
   unsigned status = 0;
   http::header_list headers;
   std::string body;
@@ -41,7 +41,7 @@ class s3_link {
   s3_link(env::environment env, client_options options);
 
   // Fails with the errors that are documented in client.h.
-  env::awaitable<result<s3_answer>> send(s3_call call);
+  env::awaitable<result<s3_response>> send(s3_call call);
 
   const client_options& options() const { return options_; }
   std::optional<wall_time> clock() const;
@@ -51,12 +51,12 @@ class s3_link {
 
  private:
   struct attempt {
-    result<s3_answer> answer;
+    result<s3_response> answer;
     bucket::remedy remedy = remedy::none;
   };
-  env::awaitable<result<s3_answer>> try_in_a_hurry(const s3_call& call);
-  env::awaitable<void> try_into(const s3_call& call, std::optional<result<s3_answer>>& first);
-  env::awaitable<result<s3_answer>> keep_trying(const s3_call& call);
+  env::awaitable<result<s3_response>> try_in_a_hurry(const s3_call& call);
+  env::awaitable<void> try_into(const s3_call& call, std::optional<result<s3_response>>& first);
+  env::awaitable<result<s3_response>> keep_trying(const s3_call& call);
   env::awaitable<error> look_up(const s3_call& call, error refusal);
   env::awaitable<attempt> try_in_turn(const s3_call& call);
   env::awaitable<attempt> exchange(const s3_call& call, access_keys keys);
@@ -73,7 +73,7 @@ class s3_link {
   env::environment env_;
   http::client http_;
   key_source keys_;
-  request_turns turns_;
+  request_limiter turns_;
   silence_watch silence_;
   bool saw_delete_marker_ = false;
   // The server's clock minus this machine's boot clock.

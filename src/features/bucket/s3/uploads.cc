@@ -26,7 +26,7 @@ env::awaitable<result<std::string>> piece_of_file(env::scheduler& loop, env::fil
   co_return piece;
 }
 
-result<std::string> listed_part(const std::string& number, const s3_answer& stored) {
+result<std::string> listed_part(const std::string& number, const s3_response& stored) {
   const std::string tag(find(stored.headers, "ETag").value_or(""));
   if (tag.empty() || tag.size() > part_tag_bytes_max || tag.find_first_of("<>&") != tag.npos) {
     return fail(errc::corruption,
@@ -37,7 +37,7 @@ result<std::string> listed_part(const std::string& number, const s3_answer& stor
 
 }  // namespace
 
-env::awaitable<result<s3_answer>> uploads::send_text(s3_call object, std::string text) {
+env::awaitable<result<s3_response>> uploads::send_text(s3_call object, std::string text) {
   const auto held = std::make_shared<const std::string>(std::move(text));
   object.hashes = co_await env::offload(env_.loop, [&] { return hash_body(*held); });
   http::body_source source{held->size(),
@@ -46,8 +46,8 @@ env::awaitable<result<s3_answer>> uploads::send_text(s3_call object, std::string
   co_return co_await link_.send(std::move(object));
 }
 
-env::awaitable<result<s3_answer>> uploads::send_range(s3_call object, env::file& body,
-                                                      byte_range range) {
+env::awaitable<result<s3_response>> uploads::send_range(s3_call object, env::file& body,
+                                                        byte_range range) {
   env::scheduler& loop = env_.loop;
   const std::uint64_t end = range.offset + range.size;
   const auto hash = [&] { return hash_body(body, range.offset, end); };
@@ -67,7 +67,7 @@ env::awaitable<result<>> uploads::send_in_parts(s3_call object, env::file& body,
 
   object.what = operation::begin_parts;
   object.query = {{"uploads", ""}};
-  CO_TRY_LET(const s3_answer begun, co_await send_text(object, std::string()));
+  CO_TRY_LET(const s3_response begun, co_await send_text(object, std::string()));
   CO_TRY_LET(std::string id, parse_upload_id(begun.body));
   object.query = {{"uploadId", std::move(id)}};
   part_bytes = std::max(part_bytes, bytes / upload_parts_max + 1);

@@ -14,8 +14,8 @@ class uploads {
  public:
   uploads(env::environment env, s3_link& link) : env_(env), link_(link) {}
 
-  env::awaitable<result<s3_answer>> send_text(s3_call object, std::string text);
-  env::awaitable<result<s3_answer>> send_range(s3_call object, env::file& body, byte_range range);
+  env::awaitable<result<s3_response>> send_text(s3_call object, std::string text);
+  env::awaitable<result<s3_response>> send_range(s3_call object, env::file& body, byte_range range);
   env::awaitable<result<>> send_in_parts(s3_call object, env::file& body, std::uint64_t bytes,
                                          std::uint64_t part_bytes);
 

@@ -6,7 +6,7 @@
 #include "features/bucket/at_once.h"
 #include "features/bucket/search/cost_search.h"
 #include "features/bucket/search/near_search.h"
-#include "features/bucket/search/span_planner.h"
+#include "features/bucket/search/range_planner.h"
 #include "oklog/query/sort/id_set.h"
 
 namespace oklog::bucket {
@@ -54,16 +54,16 @@ class object_search::impl {
         costs_(reader_, q_, in_question_),
         batch_bytes_(q_.limit == no_limit ? first_batch_without_limit : first_batch_with_limit) {}
 
-  env::awaitable<std::optional<search_span>> next_span() {
+  env::awaitable<std::optional<search_range>> next_span() {
     open_.clear();
     if (gaps_.stopped() && !planner_.has_ready()) {
       if (const auto rest = planner_.rest()) gaps_.add_stop(*rest, *reader_.from().ended());
       co_return std::nullopt;
     }
-    std::optional<planned_span> planned = co_await planner_.next();
+    std::optional<planned_range> planned = co_await planner_.next();
     const bool cancelled = co_await env::is_cancelled();
     if (!planned || cancelled) co_return std::nullopt;
-    search_span span{q_, {}};
+    search_range span{q_, {}};
     span.q.from = planned->ids.min;
     span.q.to = planned->ids.max;
     const auto list = [&] {
@@ -152,7 +152,7 @@ class object_search::impl {
   search_gaps gaps_;
   object_reader reader_;
   block_picker picker_;
-  span_planner planner_;
+  range_planner planner_;
   near_search near_;
   cost_search costs_;
   std::map<const data_file*, std::unique_ptr<opened_object>> open_;  // For the current span.
@@ -167,7 +167,7 @@ object_search::object_search(env::environment env, fetcher& from, query q,
                                    memory)) {}
 object_search::~object_search() = default;
 
-env::awaitable<std::optional<search_span>> object_search::next_span() {
+env::awaitable<std::optional<search_range>> object_search::next_span() {
   return impl_->next_span();
 }
 

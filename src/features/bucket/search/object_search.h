@@ -31,7 +31,7 @@ namespace oklog::bucket {
 
 inline constexpr std::size_t search_memory_default = std::size_t{32} * 1024 * 1024;
 
-struct search_span {
+struct search_range {
   query q;                        // Narrowed to a time range that overlaps no other span.
   std::vector<block_ref> blocks;  // May be empty.
 };
@@ -54,7 +54,7 @@ class object_search final : public node::block_supply {
   // Returns the next time range in the query's order. Ranges start small, so that the first lines
   // need few requests. Returns nullopt at the end, at the read limit, if the bucket is down, or on
   // cancellation. REQUIRES: the scan of the previous range has finished.
-  env::awaitable<std::optional<search_span>> next_span();
+  env::awaitable<std::optional<search_range>> next_span();
   // These functions supply the blocks of the current time range.
   std::uint64_t batch_bytes() const override;
   env::awaitable<void> fetch(std::vector<block_ref*> blocks) override;

@@ -67,25 +67,25 @@ byte_range week_id_table::directory_range(std::uint64_t key) const {
   return range_of_pages(directory_of(part_of(key)), page, page);
 }
 
-result<entry_span> week_id_table::span_of(std::uint64_t key, std::string_view bytes) const {
+result<entry_range> week_id_table::span_of(std::uint64_t key, std::string_view bytes) const {
   const std::uint64_t page = slot_in_part(key) / checked_pages::page_words;
   TRY_LET(const std::vector<std::uint64_t> words,
           directory_of(part_of(key)).read(page, page, bytes));
   const std::uint64_t word = words[slot_in_part(key) % checked_pages::page_words];
-  const entry_span span{word & lowest_bits(32), word >> 32};
+  const entry_range span{word & lowest_bits(32), word >> 32};
   if (span.begin > span.end || span.end > ids_in(part_of(key))) {
     return fail(errc::corruption, "the directory of the ID table points outside its part");
   }
   return span;
 }
 
-byte_range week_id_table::entries_range(std::uint64_t key, const entry_span& span) const {
+byte_range week_id_table::entries_range(std::uint64_t key, const entry_range& span) const {
   return range_of_pages(entries_of(part_of(key)), page_of_entry(span.begin),
                         page_of_entry(span.end - 1));
 }
 
 result<std::vector<std::uint32_t>> week_id_table::columns_with(std::uint64_t key,
-                                                               const entry_span& span,
+                                                               const entry_range& span,
                                                                std::string_view bytes) const {
   const std::uint64_t first_page = page_of_entry(span.begin);
   TRY_LET(const std::vector<std::uint64_t> words,

@@ -28,7 +28,7 @@ class id_key_maker {
 };
 
 // A range of entries within one part.
-struct entry_span {
+struct entry_range {
   std::uint64_t begin = 0;
   std::uint64_t end = 0;
 };
@@ -55,9 +55,9 @@ class week_id_table {
   // A lookup has two steps, each of which computes a byte range in the key's part and parses it.
   // Parsing fails with `corruption`. The second step requires a non-empty `span`.
   byte_range directory_range(std::uint64_t key) const;
-  result<entry_span> span_of(std::uint64_t key, std::string_view bytes) const;
-  byte_range entries_range(std::uint64_t key, const entry_span& span) const;
-  result<std::vector<std::uint32_t>> columns_with(std::uint64_t key, const entry_span& span,
+  result<entry_range> span_of(std::uint64_t key, std::string_view bytes) const;
+  byte_range entries_range(std::uint64_t key, const entry_range& span) const;
+  result<std::vector<std::uint32_t>> columns_with(std::uint64_t key, const entry_range& span,
                                                   std::string_view bytes) const;
 
  private:

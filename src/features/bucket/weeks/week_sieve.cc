@@ -3,7 +3,7 @@
 #include "features/bucket/manifests/cluster_lister.h"
 #include "features/bucket/weeks/read_week_head.h"
 #include "features/bucket/weeks/week_filters.h"
-#include "features/bucket/weeks/week_question.h"
+#include "features/bucket/weeks/week_index_query.h"
 #include "oklog/query/csv_columns.h"
 #include "oklog/record/unknown_labels.h"
 
@@ -112,7 +112,7 @@ class week_search {
   env::awaitable<result<>> read_id(const std::string& key, std::uint64_t id) {
     byte_range range = ids_.directory_range(id);
     CO_TRY_LET(const fetched_range directory, co_await from_.get(key, range));
-    CO_TRY_LET(const entry_span span, ids_.span_of(id, directory.bytes));
+    CO_TRY_LET(const entry_range span, ids_.span_of(id, directory.bytes));
     if (span.end - span.begin > slot_entries_max) co_return result<>();
     std::vector<std::uint32_t> columns;
     if (span.begin < span.end) {
@@ -155,7 +155,7 @@ class week_search {
   week_layout layout_;
   week_id_table ids_;
   week_filters filters_;
-  week_question question_;
+  week_index_query question_;
   block_set left_;             // The columns that may still match.
   week_filters::reads reads_;  // The reads in progress.
 };
@@ -166,7 +166,7 @@ bool weeks_can_help(const query& q) {
   empty_filters filters;
   block_set one = block_set::all(1);
   const result<> asked =
-      week_question(q, filters, [](const std::string&, block_set&) {}).narrow(one);
+      week_index_query(q, filters, [](const std::string&, block_set&) {}).narrow(one);
   return asked && one.empty();
 }
 

@@ -23,7 +23,7 @@ case_book::case_book(env::environment env, const membership& members, const rost
 std::shared_ptr<const case_ledger> case_book::ledger() {
   if (!ledger_ || version_ != documents_.version()) {
     version_ = documents_.version();
-    ledger_ = std::make_shared<const case_ledger>(read_case_ledger(documents_.shelf()));
+    ledger_ = std::make_shared<const case_ledger>(read_case_ledger(documents_.document_set()));
   }
   return ledger_;
 }
@@ -77,7 +77,7 @@ env::awaitable<result<std::string>> case_book::write(const http::request& by,
     next.text = each.second;
     const auto written = co_await documents_.write(by, title, std::move(next));
     if (written) continue;
-    if (documents_.shelf().find(title) == nullptr) co_return written.error();
+    if (documents_.document_set().find(title) == nullptr) co_return written.error();
     warning =
         "some nodes have not confirmed the added lines yet, and will be updated when they are "
         "reachable again";
@@ -89,13 +89,13 @@ env::awaitable<result<>> case_book::close(const http::request& by,
                                           std::vector<std::string> documents) {
   for (const std::string& name : documents) {
     const document::title title{case_kind, name};
-    const document::edition* const now = documents_.shelf().find(title);
+    const document::edition* const now = documents_.document_set().find(title);
     if (now == nullptr) continue;
     document::edition next;
     next.before = now->at;
     next.deleted = true;
     const auto written = co_await documents_.write(by, title, std::move(next));
-    if (!written && documents_.shelf().find(title) != nullptr) {
+    if (!written && documents_.document_set().find(title) != nullptr) {
       co_return with_context("the case was only partly closed, so run the command again",
                              written.error());
     }

@@ -15,7 +15,7 @@ constexpr std::uint64_t case_bytes_checked_a_round = std::uint64_t{32} << 20;
 
 }  // namespace
 
-bool case_survey::has(const std::string& store_id, const std::string& file) const {
+bool case_inventory::has(const std::string& store_id, const std::string& file) const {
   const auto at = stores.find(store_id);
   return at != stores.end() && at->second.files.contains(file);
 }
@@ -70,14 +70,14 @@ env::awaitable<void> case_copies::spread(const std::string& case_name, const cas
   if (!self_counted && outcome.copies < outcome.copies_wanted) ++outcome.copies;
 }
 
-env::awaitable<case_survey> case_copies::survey() {
+env::awaitable<case_inventory> case_copies::survey() {
   using names = std::set<std::string>;
   const member_question<names> ask = [this](const cluster::member& m) {
     return of_.files.names_on(m);
   };
   auto answers =
       co_await ask_members<names>(env_.loop, of_.book.other_stores(), case_peer_wait, ask);
-  case_survey found;
+  case_inventory found;
   found.unheard = of_.book.absent_stores();
   found.stores[format(of_.members.self().id)] = {of_.members.self(), of_.files.names()};
   for (auto& one : answers) {
@@ -90,7 +90,7 @@ env::awaitable<case_survey> case_copies::survey() {
   co_return found;
 }
 
-api::case_view case_copies::view_of(const open_case& c, const case_survey& found) const {
+api::case_view case_copies::view_of(const open_case& c, const case_inventory& found) const {
   api::case_view view;
   view.name = c.name;
   view.additions = c.additions;
@@ -152,7 +152,7 @@ env::awaitable<void> case_copies::round() {
     notices_.clear();
     co_return;
   }
-  case_survey found = co_await survey();
+  case_inventory found = co_await survey();
   co_await scrub(*ledger, found);
   for (const auto& each : ledger->open) co_await tend(each.second, found);
   found.stores[format(of_.members.self().id)].files = of_.files.names();
@@ -173,7 +173,7 @@ env::awaitable<void> case_copies::round() {
 
 // A store that is down keeps its rank until it is considered lost, as with partitions (rule K7). A
 // full store keeps its rank only for the files that it already has.
-env::awaitable<void> case_copies::tend(const open_case& c, const case_survey& found) {
+env::awaitable<void> case_copies::tend(const open_case& c, const case_inventory& found) {
   const std::string self = format(of_.members.self().id);
   for (const auto& each : c.files) {
     const std::string& file = each.first;
@@ -199,7 +199,7 @@ env::awaitable<void> case_copies::tend(const open_case& c, const case_survey& fo
   }
 }
 
-env::awaitable<void> case_copies::fetch(const std::string& file, const case_survey& found) {
+env::awaitable<void> case_copies::fetch(const std::string& file, const case_inventory& found) {
   for (const auto& store : found.stores) {
     const ulid from = store.second.member.id;
     if (from == of_.members.self().id || !store.second.files.contains(file)) continue;
@@ -230,7 +230,7 @@ env::awaitable<void> case_copies::release(const std::string& file,
   if (!removed) report("cannot delete a surplus replica of a case file", file, removed.error());
 }
 
-env::awaitable<void> case_copies::scrub(const case_ledger& ledger, const case_survey& found) {
+env::awaitable<void> case_copies::scrub(const case_ledger& ledger, const case_inventory& found) {
   std::uint64_t bytes = 0;
   for (const std::string& file : ledger.needed) {
     if (bytes >= case_bytes_checked_a_round) break;

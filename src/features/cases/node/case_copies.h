@@ -20,7 +20,7 @@
 namespace oklog::node {
 
 // Records which case files each running store has.
-struct case_survey {
+struct case_inventory {
   struct store {
     cluster::member member;
     std::set<std::string> files;
@@ -55,8 +55,8 @@ class case_copies {
   // try. Sets the replica count in `outcome`, and adds a warning for each store that failed.
   env::awaitable<void> spread(const std::string& case_name, const case_file_map& files,
                               api::case_added& outcome);
-  env::awaitable<case_survey> survey();
-  api::case_view view_of(const open_case& c, const case_survey& found) const;
+  env::awaitable<case_inventory> survey();
+  api::case_view view_of(const open_case& c, const case_inventory& found) const;
   void add_status(api::node_status& s) const;
 
  private:
@@ -64,10 +64,10 @@ class case_copies {
   std::vector<std::string> ranking(const std::string& case_name,
                                    const std::set<std::string>& without) const;
   env::awaitable<void> round();
-  env::awaitable<void> tend(const open_case& c, const case_survey& found);
-  env::awaitable<void> fetch(const std::string& file, const case_survey& found);
+  env::awaitable<void> tend(const open_case& c, const case_inventory& found);
+  env::awaitable<void> fetch(const std::string& file, const case_inventory& found);
   env::awaitable<void> release(const std::string& file, std::vector<cluster::member> holders);
-  env::awaitable<void> scrub(const case_ledger& ledger, const case_survey& found);
+  env::awaitable<void> scrub(const case_ledger& ledger, const case_inventory& found);
   bool may_delete_unknown(const case_ledger& ledger) const;
   void report(const char* what, const std::string& file, const error& why);
 

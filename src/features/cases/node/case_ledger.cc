@@ -83,7 +83,7 @@ const open_case* case_ledger::find(const std::string& name) const {
   return at == open.end() ? nullptr : &at->second;
 }
 
-case_ledger read_case_ledger(const document::shelf& all) {
+case_ledger read_case_ledger(const document::document_set& all) {
   case_ledger ledger;
   std::map<ulid, std::size_t> parts_left;
   // Document names begin with the addition's ID, so this loop visits them in time order.

@@ -56,7 +56,7 @@ struct case_ledger {
   // Returns the open case with this name, or null if there is none.
   const open_case* find(const std::string& name) const;
 };
-case_ledger read_case_ledger(const document::shelf& all);
+case_ledger read_case_ledger(const document::document_set& all);
 
 // Returns an addition's documents, keyed by name. `files` must hold every line that was found.
 std::map<std::string, std::string> addition_documents(const std::string& case_name,

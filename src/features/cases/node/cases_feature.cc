@@ -155,7 +155,7 @@ void cases_feature::audit(const http::request& by, const std::string& name,
 
 env::awaitable<api::case_list> cases_feature::list() {
   co_await catch_up();  // The survey reports any unreachable stores.
-  const case_survey found = co_await copies_.survey();
+  const case_inventory found = co_await copies_.survey();
   const auto ledger = book_.ledger();
   api::case_list all;
   all.cases.reserve(ledger->open.size());
@@ -174,7 +174,7 @@ env::awaitable<result<api::case_view>> cases_feature::show(std::string name) {
   const auto ledger = book_.ledger();
   const open_case* const c = ledger->find(name);
   if (c == nullptr) co_return no_such_case(name, unheard);
-  const case_survey found = co_await copies_.survey();
+  const case_inventory found = co_await copies_.survey();
   co_return copies_.view_of(*c, found);
 }
 

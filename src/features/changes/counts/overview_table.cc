@@ -32,7 +32,7 @@ void sample_text(service_table& to, const std::optional<service_table::sample>& 
 
 // Calls fn(span, begin, end) with the range of lines in each time bucket.
 template <class Fn>
-void for_block_spans(const shaped_lines& block, const span_grid& grid, const Fn& fn) {
+void for_block_spans(const shaped_lines& block, const interval_grid& grid, const Fn& fn) {
   const auto& lines = block.lines;
   for (auto at = lines.begin(); at != lines.end();) {
     const std::uint32_t span = grid.span_of(at->id.ms());
@@ -47,7 +47,7 @@ void for_block_spans(const shaped_lines& block, const span_grid& grid, const Fn&
 // Groups the lines of one block by service, pattern and level, for sampling and counting.
 class block_census {
  public:
-  block_census(const shaped_lines& block, const span_grid& grid);
+  block_census(const shaped_lines& block, const interval_grid& grid);
 
   std::vector<picked_line> pick(sample_rate rate) const;
   // The next three methods must be called in this order.
@@ -59,7 +59,7 @@ class block_census {
  private:
   struct kind {
     std::uint32_t service;
-    line_shape shape;
+    masked_line shape;
     std::uint32_t lines = 0;
     std::uint32_t number = 0;  // The pattern's index in the service's table.
     bool reports_unit = false;  // True if the lines may be unit events.
@@ -73,7 +73,7 @@ class block_census {
   };
 
   const shaped_lines& block_;
-  const span_grid& grid_;
+  const interval_grid& grid_;
   value_dictionary services_;
   std::vector<service_table*> tables_;
   std::vector<source> sources_;
@@ -81,7 +81,7 @@ class block_census {
   std::vector<std::uint32_t> kind_of_;  // The index into `kinds_` for each line.
 };
 
-block_census::block_census(const shaped_lines& block, const span_grid& grid)
+block_census::block_census(const shaped_lines& block, const interval_grid& grid)
     : block_(block), grid_(grid) {
   for (const shaped_lines::source& s : block.sources)
     sources_.push_back({services_.add(s.service)});
@@ -192,7 +192,7 @@ void overview_table::add_line(const counted_line& line) {
   const record_view& r = line.record;
   const shaped_lines::source source = source_of(origin_of(r), r.text, reader, asked_->formats());
   service_table& to = service(source.service);
-  const line_shape shape = reader.shape(r.text);
+  const masked_line shape = reader.shape(r.text);
   const line_level level = source.level.value_or(shape.level);
   const std::uint32_t number = to.shape_number(shape.text, level);
   const std::uint32_t span = asked_->grid().span_of(r.id.ms());
@@ -279,7 +279,7 @@ bool overview_table::unpack(bytes_reader& in) {
 overview overview_table::to_overview() const {
   constexpr std::size_t values_max = 16'000;
   constexpr std::size_t service_values_max = 2000;
-  const span_grid& grid = asked_->grid();
+  const interval_grid& grid = asked_->grid();
   overview all;
   all.begin_ms = grid.begin_ms();
   all.step_ms = grid.step_ms;

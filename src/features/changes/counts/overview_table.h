@@ -14,7 +14,7 @@ inline constexpr std::size_t overview_services_max = 2048;
 
 class overview_table final : public block_table {
  public:
-  explicit overview_table(std::shared_ptr<const overview_question> asked,
+  explicit overview_table(std::shared_ptr<const overview_spec> asked,
                           std::size_t bytes_max = overview_bytes_max)
       : asked_(std::move(asked)), bytes_max_(bytes_max) {}
   overview_table(const overview_table&) = delete;
@@ -36,7 +36,7 @@ class overview_table final : public block_table {
   void note_growth(std::size_t bytes);
   void measure();
 
-  std::shared_ptr<const overview_question> asked_;
+  std::shared_ptr<const overview_spec> asked_;
   std::size_t bytes_max_;
   unsigned coarseness_ = 0;
   service_limits limits_{0};

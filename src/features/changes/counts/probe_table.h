@@ -10,7 +10,7 @@ namespace oklog::changes {
 
 class probe_table final : public block_table {
  public:
-  explicit probe_table(std::shared_ptr<const probe_question> asked) : asked_(std::move(asked)) {}
+  explicit probe_table(std::shared_ptr<const probe_spec> asked) : asked_(std::move(asked)) {}
 
   const block_question& question() const override { return *asked_; }
   void add_line(const counted_line& line) override;
@@ -28,7 +28,7 @@ class probe_table final : public block_table {
   void count(const line_value& value);
   std::vector<line_value> frequent_values() const;
 
-  std::shared_ptr<const probe_question> asked_;
+  std::shared_ptr<const probe_spec> asked_;
   std::uint64_t lines_ = 0;
   std::uint64_t last_ms_ = 0;
   std::multimap<ulid, probed_line> first_lines_;

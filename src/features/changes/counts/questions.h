@@ -1,8 +1,8 @@
 // Defines the queries that the two passes send to each node (docs/dev/node-protocol.md, "Sums").
 #pragma once
 
+#include "features/changes/counts/interval_grid.h"
 #include "features/changes/counts/sampling.h"
-#include "features/changes/counts/span_grid.h"
 #include "oklog/query/tables/block_table.h"
 
 namespace oklog::changes {
@@ -20,9 +20,9 @@ struct sample_plan {
   static sample_plan fitting(std::uint64_t lines, std::uint64_t services);
 };
 
-class overview_question final : public block_question {
+class overview_spec final : public block_question {
  public:
-  overview_question(const span_grid& grid, const sample_plan& plan, format_choice formats = {})
+  overview_spec(const interval_grid& grid, const sample_plan& plan, format_choice formats = {})
       : block_question(std::move(formats)), grid_(grid), plan_(plan) {}
 
   std::string text() const override;
@@ -31,17 +31,17 @@ class overview_question final : public block_question {
   bool needs_ids() const override { return false; }
   bool may_skim(std::uint64_t first_ms, std::uint64_t last_ms) const override;
 
-  const span_grid& grid() const { return grid_; }
+  const interval_grid& grid() const { return grid_; }
   sample_rate rate_at(std::uint64_t ms) const;
 
  private:
-  span_grid grid_;
+  interval_grid grid_;
   sample_plan plan_;
 };
 
-class probe_question final : public block_question {
+class probe_spec final : public block_question {
  public:
-  explicit probe_question(std::size_t lines_kept, format_choice formats = {})
+  explicit probe_spec(std::size_t lines_kept, format_choice formats = {})
       : block_question(std::move(formats)),
         lines_kept_(std::clamp<std::size_t>(lines_kept, 1, probe_lines_max)) {}
 
@@ -57,7 +57,7 @@ class probe_question final : public block_question {
 };
 
 // Parses the text() of either query type. Returns null if it is invalid or `count_rules` differs.
-std::shared_ptr<const block_question> parse_question(std::string_view text,
-                                                     const format_choice& formats = {});
+std::shared_ptr<const block_question> parse_saved_query(std::string_view text,
+                                                        const format_choice& formats = {});
 
 }  // namespace oklog::changes

@@ -53,7 +53,7 @@ void service_overview::append(const service_table& table, std::string name, std:
 void service_overview::add_shapes() {
   shapes_.resize(table_.shapes_.size());
   for (const std::uint32_t number : numbers_by_key(table_.shape_keys_)) {
-    const service_table::shape_row& row = table_.shapes_[number];
+    const service_table::pattern_count_row& row = table_.shapes_[number];
     const std::string_view text = table_.shape_text(number);
     shapes_[number] = static_cast<std::uint32_t>(out_.shapes.size());
     out_.shapes.push_back({id_of_shape(text), std::string(text), row.level,

@@ -178,7 +178,7 @@ std::size_t service_table::bytes() const {
   std::size_t sum = sizeof *this + all_.lines.bytes() + all_.errors.bytes() +
                     shape_keys_.text_bytes() + field_keys_.text_bytes() +
                     std::span(samples_).size_bytes() + std::span(items_).size_bytes();
-  for (const shape_row& shape : shapes_) sum += shape.lines.bytes() + entry_bytes;
+  for (const pattern_count_row& shape : shapes_) sum += shape.lines.bytes() + entry_bytes;
   for (const field_row& field : fields_) {
     sum += sizeof field + field.values.text_bytes() + field.values.size() * entry_bytes;
     for (const line_series& label : field.of_label)
@@ -186,7 +186,7 @@ std::size_t service_table::bytes() const {
   }
   for (const auto& [name, events] : units_) {
     sum += name.size() + entry_bytes;
-    for (const span_series& lines : events) sum += lines.bytes();
+    for (const interval_series& lines : events) sum += lines.bytes();
   }
   return sum;
 }
@@ -210,10 +210,10 @@ void service_table::merge(const service_table& other) {
 void service_table::merge_shape_rows(const service_table& other, numbering& ours) {
   ours.shapes.resize(other.shapes_.size());
   for (std::uint32_t i = 0; i < other.shapes_.size(); ++i) {
-    const shape_row& theirs = other.shapes_[i];
+    const pattern_count_row& theirs = other.shapes_[i];
     if (theirs.dropped) continue;
     ours.shapes[i] = shape_number(other.shape_text(i), theirs.level);
-    shape_row& shape = shapes_[ours.shapes[i]];
+    pattern_count_row& shape = shapes_[ours.shapes[i]];
     shape.is_access = shape.is_access || theirs.is_access;
     shape.lines.add(theirs.lines);
   }
@@ -286,7 +286,7 @@ void service_table::pack(std::string& out) const {
   put_varint(out, units_.size());
   for (const auto& [name, events] : units_) {
     put_text(out, name);
-    for (const span_series& lines : events) lines.pack(*grid_, out);
+    for (const interval_series& lines : events) lines.pack(*grid_, out);
   }
   pack_samples(out);
 }
@@ -335,7 +335,7 @@ bool service_table::unpack_shapes(bytes_reader& in, numbering& ours) {
     const std::string_view text = take_text(in);
     if (flags / 2 >= line_levels || text.size() > shape_bytes_max) return false;
     ours.shapes.push_back(shape_number(text, static_cast<line_level>(flags / 2)));
-    shape_row& shape = shapes_[ours.shapes.back()];
+    pattern_count_row& shape = shapes_[ours.shapes.back()];
     shape.is_access = shape.is_access || flags % 2 != 0;
     if (!shape.lines.unpack(*grid_, in)) return false;
   }
@@ -364,7 +364,7 @@ bool service_table::unpack_units(bytes_reader& in) {
   for (std::uint64_t left = in.take_varint(); left > 0; --left) {
     const std::string_view name = take_text(in);
     unit_row events;
-    for (span_series& lines : events) {
+    for (interval_series& lines : events) {
       if (!lines.unpack(*grid_, in)) return false;
     }
     add_unit(name, events);

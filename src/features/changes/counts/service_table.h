@@ -5,8 +5,8 @@
 #include <optional>
 #include <vector>
 
+#include "features/changes/counts/interval_grid.h"
 #include "features/changes/counts/line_facts.h"
-#include "features/changes/counts/span_grid.h"
 
 namespace oklog::changes {
 
@@ -21,8 +21,8 @@ struct service_limits {
 };
 
 struct line_series {
-  span_series lines;
-  span_series errors;
+  interval_series lines;
+  interval_series errors;
   void add(const line_series& other) {
     lines.add(other.lines);
     errors.add(other.errors);
@@ -47,7 +47,7 @@ class service_table {
   };
 
   // `grid` and `limits` must outlive this object. The limits may shrink during its lifetime.
-  service_table(const span_grid& grid, const service_limits& limits)
+  service_table(const interval_grid& grid, const service_limits& limits)
       : grid_(&grid), limits_(&limits) {}
 
   // Returns the pattern's row number. Row numbers stay valid until trim() is called.
@@ -77,11 +77,11 @@ class service_table {
  private:
   friend class service_overview;
 
-  struct shape_row {
+  struct pattern_count_row {
     line_level level = line_level::none;
     bool is_access = false;
     bool dropped = false;  // Used only during trim().
-    span_series lines = {};
+    interval_series lines = {};
   };
   struct field_row {
     fact_kind kind = fact_kind::value;
@@ -89,7 +89,7 @@ class service_table {
     value_dictionary values = {};
     std::vector<line_series> of_label = {};  // One series for each label value.
   };
-  using unit_row = std::array<span_series, unit_event_kinds>;
+  using unit_row = std::array<interval_series, unit_event_kinds>;
   // Maps another table's row numbers to this table's row numbers.
   struct numbering {
     std::vector<std::uint32_t> shapes;
@@ -128,11 +128,11 @@ class service_table {
     }
   }
 
-  const span_grid* grid_;
+  const interval_grid* grid_;
   const service_limits* limits_;
   line_series all_;
   value_dictionary shape_keys_;  // Each key is the level followed by the pattern's text.
-  std::vector<shape_row> shapes_;
+  std::vector<pattern_count_row> shapes_;
   value_dictionary field_keys_;  // Each key is the kind followed by the field's name.
   std::vector<field_row> fields_;
   std::map<std::string, unit_row, std::less<>> units_;

@@ -8,7 +8,7 @@
 namespace oklog::changes {
 namespace {
 
-double sum_of_first(const span_counts& lines, std::uint32_t spans) {
+double sum_of_first(const interval_counts& lines, std::uint32_t spans) {
   return static_cast<double>(
       std::accumulate(lines.begin(), lines.begin() + spans, std::uint64_t{0}));
 }
@@ -18,7 +18,7 @@ double generous(double lines) {
   return lines + std::sqrt(lines + 0.5);
 }
 
-void add_share_of(const span_counts& skimmed, double part, double whole, span_counts& to) {
+void add_share_of(const interval_counts& skimmed, double part, double whole, interval_counts& to) {
   if (part <= 0 || whole <= 0) return;
   const double share = std::min(part / whole, 1.0);
   double due = 0.5;
@@ -30,13 +30,13 @@ void add_share_of(const span_counts& skimmed, double part, double whole, span_co
   }
 }
 
-void estimate_shapes(const span_counts& skimmed, line_level level, std::uint32_t before,
+void estimate_shapes(const interval_counts& skimmed, line_level level, std::uint32_t before,
                      service_counts& service) {
   double read = 0;
-  for (const shape_counts& shape : service.shapes) {
+  for (const pattern_interval_counts& shape : service.shapes) {
     if (shape.level == level) read += sum_of_first(shape.lines, before);
   }
-  for (shape_counts& shape : service.shapes) {
+  for (pattern_interval_counts& shape : service.shapes) {
     if (shape.level != level || shape.text == skimmed_shape) continue;
     const double own = sum_of_first(shape.lines, before);
     // An error that may be new must remain a candidate, so that its service is counted in full.
@@ -46,11 +46,11 @@ void estimate_shapes(const span_counts& skimmed, line_level level, std::uint32_t
 }
 
 bool estimate_service(service_counts& service, std::uint32_t before) {
-  span_counts lines(service.lines.size());
-  span_counts errors(lines.size());
-  for (shape_counts& shape : service.shapes) {
+  interval_counts lines(service.lines.size());
+  interval_counts errors(lines.size());
+  for (pattern_interval_counts& shape : service.shapes) {
     if (shape.text != skimmed_shape) continue;
-    const span_counts skimmed = std::exchange(shape.lines, span_counts(lines.size()));
+    const interval_counts skimmed = std::exchange(shape.lines, interval_counts(lines.size()));
     estimate_shapes(skimmed, shape.level, before, service);
     add_share_of(skimmed, 1, 1, lines);
     if (shape.level >= line_level::error) add_share_of(skimmed, 1, 1, errors);

@@ -25,15 +25,15 @@ inline constexpr std::size_t probe_lines_max = 60;
 inline constexpr std::size_t probed_text_bytes_max = 8192;
 
 // One count for each time bucket of the overview.
-using span_counts = std::vector<std::uint64_t>;
+using interval_counts = std::vector<std::uint64_t>;
 
 // Counts the lines with one pattern and level. Labels can give one pattern several levels.
-struct shape_counts {
+struct pattern_interval_counts {
   pattern_id id;
   std::string text;
   line_level level = line_level::none;
   bool is_access = false;  // True for access log lines and lines with an HTTP method and status.
-  span_counts lines;
+  interval_counts lines;
 };
 
 // Counts the lines with one value of a field or label, as sums of sample weights. IDs, timestamps,
@@ -42,8 +42,8 @@ struct field_counts {
   std::string name;  // In the syntax of -where.
   std::string value;
   bool is_label = false;
-  span_counts lines;
-  span_counts errors;
+  interval_counts lines;
+  interval_counts errors;
 };
 
 // A duration that was found in a sampled line.
@@ -67,9 +67,9 @@ struct duration_counts {
 // Counts systemd's messages about one unit. These counts are never sampled.
 struct unit_counts {
   std::string name;
-  std::array<span_counts, unit_event_kinds> lines;
+  std::array<interval_counts, unit_event_kinds> lines;
 
-  const span_counts& lines_with(unit_event_kind kind) const {
+  const interval_counts& lines_with(unit_event_kind kind) const {
     return lines.at(static_cast<std::size_t>(kind));
   }
 };
@@ -78,10 +78,10 @@ struct service_counts {
   std::string name;  // service_name
   // If several dated files were merged (see dated_names.h), this regex matches their names.
   std::string name_regex;
-  span_counts lines;  // May exceed the sum over all patterns if the overview is coarse.
-  span_counts errors;
-  span_counts sampled;  // The number of lines whose fields were parsed.
-  std::vector<shape_counts> shapes;
+  interval_counts lines;  // May exceed the sum over all patterns if the overview is coarse.
+  interval_counts errors;
+  interval_counts sampled;  // The number of lines whose fields were parsed.
+  std::vector<pattern_interval_counts> shapes;
   std::vector<field_counts> values;  // Sorted by name and value.
   std::vector<duration_counts> durations;
   std::vector<unit_counts> units;

@@ -5,7 +5,7 @@
 #include "features/changes/counts/overview_table.h"
 #include "features/changes/counts/probe_table.h"
 #include "features/changes/counts/skimmed.h"
-#include "features/changes/judge/judge.h"
+#include "features/changes/detectors/judge.h"
 #include "node/query/query_services.h"
 #include "oklog/query/tally.h"
 
@@ -56,7 +56,7 @@ result<query> query_of_probe(const query& q, const changes::probe& wanted) {
 class change_search {
  public:
   change_search(env::environment env, const match_sources& matches, const query& q,
-                question_room& room, std::size_t memory)
+                query_reservation& room, std::size_t memory)
       : env_(env), matches_(matches), q_(q), room_(room), memory_(memory) {}
 
   env::awaitable<result<changes::report>> run(changes::baseline against);
@@ -65,8 +65,8 @@ class change_search {
   env::awaitable<result<time_histogram>> count(query q, count_question asked, bool judged,
                                                histogram_axis axis);
   env::awaitable<result<>> find_first_stored(changes::overview& counted);
-  env::awaitable<result<changes::sample_plan>> plan_sample(const changes::span_grid& grid);
-  env::awaitable<result<changes::overview>> survey(const query& of, changes::span_grid grid,
+  env::awaitable<result<changes::sample_plan>> plan_sample(const changes::interval_grid& grid);
+  env::awaitable<result<changes::overview>> survey(const query& of, changes::interval_grid grid,
                                                    changes::sample_plan plan, bool judged);
   env::awaitable<result<>> survey_all(changes::baseline against);
   env::awaitable<result<bool>> count_fully(const std::string& service);
@@ -84,12 +84,12 @@ class change_search {
   env::environment env_;
   const match_sources& matches_;
   const query& q_;
-  question_room& room_;
+  query_reservation& room_;
   std::size_t memory_;
   const histogram_axis whole_;
   std::optional<coverage> covered_;
   query_stats stats_;
-  changes::span_grid grid_;
+  changes::interval_grid grid_;
   changes::sample_plan plan_;
   changes::overview now_;
   std::optional<changes::overview> other_day_;
@@ -123,7 +123,7 @@ env::awaitable<result<time_histogram>> change_search::count(query q, count_quest
 // Without a search, the indexes give the total line count. A search must read the lines, so only
 // the requested range is counted and the total is extrapolated.
 env::awaitable<result<changes::sample_plan>> change_search::plan_sample(
-    const changes::span_grid& grid) {
+    const changes::interval_grid& grid) {
   const bool searches = !q_.match->everything() || q_.where.asks_text();
   const std::uint64_t first = searches ? grid.range_first : grid.first;
   const std::vector<std::string> by{service_of_stream()};
@@ -138,11 +138,11 @@ env::awaitable<result<changes::sample_plan>> change_search::plan_sample(
 }
 
 env::awaitable<result<changes::overview>> change_search::survey(const query& of,
-                                                                changes::span_grid grid,
+                                                                changes::interval_grid grid,
                                                                 changes::sample_plan plan,
                                                                 bool judged) {
   count_question asked =
-      std::make_shared<changes::overview_question>(grid, plan, q_.extracted.formats())->as_count();
+      std::make_shared<changes::overview_spec>(grid, plan, q_.extracted.formats())->as_count();
   query q = counted_between(of, grid.begin_ms(), grid.end_ms);
   CO_TRY_LET(time_histogram counts, co_await count(std::move(q), std::move(asked), judged, whole_));
   room_.keep();  // Keep the memory reserved for the overview, which replaces the table.
@@ -184,7 +184,7 @@ env::awaitable<result<std::vector<changes::probe_counts>>> change_search::look_a
       continue;
     }
     count_question asked =
-        std::make_shared<changes::probe_question>(wanted.lines_kept, q_.extracted.formats())
+        std::make_shared<changes::probe_spec>(wanted.lines_kept, q_.extracted.formats())
             ->as_count();
     CO_TRY_LET(const time_histogram counts,
                co_await count(std::move(*q), std::move(asked), false, whole_));
@@ -197,7 +197,7 @@ env::awaitable<result<>> change_search::survey_all(changes::baseline against) {
   constexpr std::uint64_t day_ms = 86'400'000;
   const auto now_ms =
       static_cast<std::uint64_t>(std::max<std::int64_t>(unix_ms(env_.clock.now()), 0));
-  grid_ = changes::span_grid::over(q_.from.ms(), std::min(q_.asked_to().ms(), now_ms));
+  grid_ = changes::interval_grid::over(q_.from.ms(), std::min(q_.asked_to().ms(), now_ms));
   CO_TRY_LET(plan_, co_await plan_sample(grid_));
   CO_TRY_LET(now_, co_await survey(q_, grid_, plan_, true));
   CO_TRY(co_await find_first_stored(now_));
@@ -293,7 +293,7 @@ env::awaitable<result<changes::report>> change_search::run(changes::baseline aga
 env::awaitable<result<changes::report>> find_changes(env::environment env, query_services& queries,
                                                      changes::request asked, std::size_t memory) {
   const match_sources matches = queries.matches.as_one_query("changes", &asked.lines);
-  question_room room(queries.slots.tables());
+  query_reservation room(queries.slots.tables());
   const bool may_start = co_await room.start();
   if (may_start) {
     change_search first(env, matches, asked.lines, room, memory);

@@ -8,7 +8,7 @@
 #include "oklog/query/grouping.h"
 #include "oklog/query/shape.h"
 #include "oklog/query/terminal.h"
-#include "query/shapes/stack_trace.h"
+#include "query/patterns/stack_trace.h"
 
 namespace oklog::changes {
 namespace {

@@ -23,7 +23,7 @@ access::scope scope_to_change(std::string_view kind) {
 }
 
 // Also returns false if the object does not exist.
-bool may_change_object(const access::principal& who, const document::shelf& all,
+bool may_change_object(const access::principal& who, const document::document_set& all,
                        const document::title& of) {
   const document::edition* const now = find_config_object(all, of);
   const access::topic_limit topics = who.topics_for(scope_to_change(of.kind));
@@ -36,7 +36,7 @@ bool may_change_object(const access::principal& who, const document::shelf& all,
 // Runs the same checks as a write, and returns the text that the write would save.
 result<std::string> check_config_document(const node_core& core, const http::request& r,
                                           const document::title& of, const ordered_json& asked) {
-  const document::shelf& all = core.documents.shelf();
+  const document::document_set& all = core.documents.document_set();
   document::edition next;
   next.text = json_text(member_in(asked, "document"));
   TRY(document::check_object(next.text));
@@ -56,7 +56,7 @@ result<std::string> check_config_document(const node_core& core, const http::req
     if (has_list || has_list.error().what != valid.error().what) return valid.error();
   }
   // Try the write on a partial copy of the documents, to check size and a saved search's topics.
-  document::shelf trial = all.only(document::slice_set().set(document::slice_of(of)));
+  document::document_set trial = all.only(document::slice_set().set(document::slice_of(of)));
   if (document::is_saved_kind(of.kind)) {
     TRY(api::write_saved(trial, of, next, ulid(), r.who->topics_for(access::scope::save)));
     return next.text;
@@ -80,7 +80,7 @@ result<std::string> check_config_change(const node_core& core, const http::reque
     return fail(errc::invalid, "changing this object requires a token with the `" +
                                    std::string(access::name(needed)) + "` permission");
   }
-  const document::shelf& all = core.documents.shelf();
+  const document::document_set& all = core.documents.document_set();
   if (find_config_object(all, of) != nullptr && !may_change_object(*r.who, all, of)) {
     return fail(errc::invalid,
                 "name: this name is used by an object that this token is not allowed to change");
@@ -107,7 +107,7 @@ env::awaitable<result<>> handle_config_check(const node_core& core, const http::
 
 env::awaitable<result<>> handle_read_sets(const node_core& core, const http::request& r,
                                           http::responder& out) {
-  const document::shelf& all = core.documents.shelf();
+  const document::document_set& all = core.documents.document_set();
   json sets = json::object();
   for (const auto& [object, set] : config_owners(all)) {
     const document::title of = title_of_config_object(object);
@@ -123,8 +123,9 @@ env::awaitable<result<>> write_owner_record(document_keeper& documents, const ht
                                             const std::string& set) {
   for (int tries = 1;; ++tries) {
     document::edition next;
-    if (const document::edition* const now = documents.shelf().find(record)) next.before = now->at;
-    next.text = with_config_owner(documents.shelf(), record, objects, set);
+    if (const document::edition* const now = documents.document_set().find(record))
+      next.before = now->at;
+    next.text = with_config_owner(documents.document_set(), record, objects, set);
     const auto written = co_await documents.write(r, record, std::move(next));
     if (written) co_return result<>{};
     if (written.error().code != errc::conflict || tries == claim_tries_max) {
@@ -142,7 +143,7 @@ env::awaitable<result<>> handle_claim(const node_core& core, const http::request
   }
   std::map<document::title, std::vector<std::string>> by_record;
   for (const std::string& object : objects) {
-    if (!may_change_object(*r.who, core.documents.shelf(), title_of_config_object(object))) {
+    if (!may_change_object(*r.who, core.documents.document_set(), title_of_config_object(object))) {
       co_return fail(
           errc::invalid,
           excerpt(object) + " does not exist, or this token is not allowed to change it");

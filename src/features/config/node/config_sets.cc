@@ -20,7 +20,7 @@ bool ends_object(const document::title& of, const document::edition& e) {
 }
 
 // Returns false if the object was deleted after the set claimed it, even if it was then recreated.
-bool claim_holds(const document::shelf& all, const std::string& object, const json& claim) {
+bool claim_holds(const document::document_set& all, const std::string& object, const json& claim) {
   const document::title of = title_of_config_object(object);
   const document::edition* const now = find_config_object(all, of);
   if (now == nullptr) return false;
@@ -32,7 +32,7 @@ bool claim_holds(const document::shelf& all, const std::string& object, const js
   return format(now->born) == text_in(claim, "born");
 }
 
-json valid_claims(const document::shelf& all, const document::edition* record) {
+json valid_claims(const document::document_set& all, const document::edition* record) {
   json valid = json::object();
   const json claims = parse_json(record != nullptr ? record->text : "");
   if (!claims.is_object()) return valid;
@@ -49,7 +49,8 @@ bool is_config_kind(std::string_view kind) {
              split("format keep drop receiver alert transfer input search board", ' '), kind) > 0;
 }
 
-const document::edition* find_config_object(const document::shelf& all, const document::title& of) {
+const document::edition* find_config_object(const document::document_set& all,
+                                            const document::title& of) {
   const document::edition* const now = all.find(of);
   return now == nullptr || !is_config_kind(of.kind) || ends_object(of, *now) ? nullptr : now;
 }
@@ -59,7 +60,7 @@ document::title title_of_config_object(std::string_view object) {
   return {std::string(kind), std::string(object)};
 }
 
-std::map<std::string, std::string> config_owners(const document::shelf& all) {
+std::map<std::string, std::string> config_owners(const document::document_set& all) {
   std::map<std::string, std::string> owners;
   for (const auto& [name, record] : all.all(config_sets_kind)) {
     const json claims = valid_claims(all, record);
@@ -72,7 +73,7 @@ document::title owner_record_of(std::string_view object) {
   return {std::string(config_sets_kind), "sets-" + std::to_string(xxh3_64(object) % owner_records)};
 }
 
-std::string with_config_owner(const document::shelf& all, const document::title& record,
+std::string with_config_owner(const document::document_set& all, const document::title& record,
                               const std::vector<std::string>& objects, const std::string& set) {
   json claims = valid_claims(all, all.find(record));
   for (const std::string& object : objects) {

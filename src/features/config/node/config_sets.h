@@ -14,18 +14,19 @@ namespace oklog::node {
 inline constexpr std::string_view config_sets_kind = "config";
 
 // Returns the object's current version, or null if there is no such configuration object.
-const document::edition* find_config_object(const document::shelf& all, const document::title& of);
+const document::edition* find_config_object(const document::document_set& all,
+                                            const document::title& of);
 bool is_config_kind(std::string_view kind);
 document::title title_of_config_object(std::string_view object);
 
 // Maps each owned object to the name of its set.
-std::map<std::string, std::string> config_owners(const document::shelf& all);
+std::map<std::string, std::string> config_owners(const document::document_set& all);
 
 // Returns the title of the document that records which set owns this object.
 document::title owner_record_of(std::string_view object);
 
 // Returns the updated text of `record`, in which `set` owns all of the `objects` that exist.
-std::string with_config_owner(const document::shelf& all, const document::title& record,
+std::string with_config_owner(const document::document_set& all, const document::title& record,
                               const std::vector<std::string>& objects, const std::string& set);
 
 }  // namespace oklog::node

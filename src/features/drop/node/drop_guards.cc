@@ -37,13 +37,13 @@ bool rule_spares(const query& rule, const query& job) {
 
 }  // namespace
 
-drop_guards::drop_guards(drop::terms what, query selects, const document::shelf& all,
+drop_guards::drop_guards(drop::terms what, query selects, const document::document_set& all,
                          const format_set& formats)
     : what_(std::move(what)), selects_(std::move(selects)) {
   for (const std::string_view kind : {"alert", "transfer"}) {
     for (const auto& [name, is] : all.all(kind)) {
       job one{name, kind == "alert", std::nullopt};
-      auto q = api::parse_question(text_in(parse_json(is->text), "question"));
+      auto q = api::parse_saved_query(text_in(parse_json(is->text), "question"));
       if (q && bind_formats(*q, formats)) one.reads = standing::without_own_audit(*q);
       if (!one.reads || drop::shown_to(*one.reads, what_)) jobs_.push_back(std::move(one));
     }

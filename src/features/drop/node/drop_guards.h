@@ -12,7 +12,7 @@ namespace oklog::node {
 class drop_guards {
  public:
   // `selects` is the query for the lines that the rule matches.
-  drop_guards(drop::terms what, query selects, const document::shelf& all,
+  drop_guards(drop::terms what, query selects, const document::document_set& all,
               const format_set& formats);
 
   // Checks whether any alert or output needs this stored line, which the rule matches.

@@ -78,7 +78,7 @@ env::awaitable<result<drop::plan>> preview_drop(const node_core& core, drop::ter
   drop::plan plan;
   drop::estimate estimate(what);
   CO_TRY_LET(const count_question by_value, estimate.question());
-  drop_guards guards(what, selects, core.documents.shelf(), core.queries.local.formats());
+  drop_guards guards(what, selects, core.documents.document_set(), core.queries.local.formats());
   const std::function<bool(const record_view&)> see = [&](const record_view& r) {
     guards.see(r);
     estimate.measure(r);

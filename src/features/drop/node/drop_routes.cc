@@ -202,7 +202,7 @@ env::awaitable<result<wall_time>> drop_handlers::write(const http::request& by, 
   const document::title of{std::string(drop::drop_kind), name};
   document::edition next;
   drop::rule rule;
-  if (const document::edition* const is = core.documents.shelf().find(of)) {
+  if (const document::edition* const is = core.documents.document_set().find(of)) {
     next.before = is->at;
     CO_TRY_LET(rule, drop::parse_rule(is->text));
   }

@@ -31,7 +31,7 @@ std::vector<drop::period> traces_in(const document::edition* report) {
   return read ? std::move(read->traces) : std::vector<drop::period>();
 }
 
-std::string versions_of_kind(const document::shelf& all, std::string_view kind) {
+std::string versions_of_kind(const document::document_set& all, std::string_view kind) {
   std::string versions;
   for (const auto& [name, is] : all.all(kind)) versions += format(is->at);
   return to_hex(xxh3_128(versions));
@@ -125,20 +125,20 @@ std::optional<batch> rule_follower::apply(const batch& records, bool again) {
 void rule_follower::refresh() {
   const document_keeper& documents = core_.documents;
   if (std::exchange(documents_version_, documents.version()) == documents.version()) return;
-  const std::string of_rules = versions_of_kind(documents.shelf(), drop::drop_kind);
+  const std::string of_rules = versions_of_kind(documents.document_set(), drop::drop_kind);
   if (std::exchange(book_.versions, of_rules) != of_rules) {
     book_.informed.clear();
     book_.agreed_ms = drop::open_end;
   }
-  const std::string of_all = of_rules + versions_of_kind(documents.shelf(), drop_trace_kind);
+  const std::string of_all = of_rules + versions_of_kind(documents.document_set(), drop_trace_kind);
   if (std::exchange(read_versions_, of_all) != of_all) read_rules();
 }
 
 void rule_follower::read_rules() {
   rules_.clear();
   unreadable_.clear();
-  const auto reports = core_.documents.shelf().all(drop_trace_kind);
-  for (const auto& [name, is] : core_.documents.shelf().all(drop::drop_kind)) {
+  const auto reports = core_.documents.document_set().all(drop_trace_kind);
+  for (const auto& [name, is] : core_.documents.document_set().all(drop::drop_kind)) {
     auto read = drop::parse_rule(is->text);
     if (!read) {
       unreadable_.push_back(name);
@@ -224,7 +224,7 @@ env::awaitable<void> rule_follower::report_traces() {
     const std::vector<drop::period> untold = book_.untold(name, r);
     if (untold.empty()) continue;
     const document::title own{drop_trace_kind, trace_prefix(name) + format(core_.documents.node())};
-    std::vector<drop::period> traces = traces_in(core_.documents.shelf().find(own));
+    std::vector<drop::period> traces = traces_in(core_.documents.document_set().find(own));
     for (const drop::period& p : untold) {
       if (traces.size() < reported_traces_max) traces.push_back(p);
       drop::widen(traces.back(), p);

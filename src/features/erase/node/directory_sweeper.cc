@@ -62,14 +62,14 @@ std::string advice_for(const unused_file& file) {
 
 directory_sweeper::directory_sweeper(env::environment env, erasure_keeper& erasures, duration delay,
                                      store_log& store)
-    : swept_place(env, erasures, delay, directory_idle_pause),
+    : swept_location(env, erasures, delay, directory_idle_pause),
       once_(erasures),
       store_(&store),
       dir_(store.directory().path()) {}
 
 directory_sweeper::directory_sweeper(env::environment env, erasure_keeper& erasures, duration delay,
                                      const ingest::ingest_log& queue)
-    : swept_place(env, erasures, delay, directory_idle_pause),
+    : swept_location(env, erasures, delay, directory_idle_pause),
       once_(erasures),
       queue_(&queue),
       dir_(queue.directory().path()) {}

@@ -13,15 +13,15 @@
 #include <map>
 #include <string>
 
-#include "features/erase/node/once_questions.h"
-#include "features/erase/node/swept_place.h"
+#include "features/erase/node/one_time_queries.h"
+#include "features/erase/node/swept_location.h"
 #include "features/erase/node/unused_files.h"
 #include "oklog/ingest/ingest_log.h"
 #include "oklog/store/store_log.h"
 
 namespace oklog::node {
 
-class directory_sweeper final : public swept_place {
+class directory_sweeper final : public swept_location {
  public:
   // The referenced arguments must outlive the sweeper.
   directory_sweeper(env::environment env, erasure_keeper& erasures, duration delay,
@@ -55,7 +55,7 @@ class directory_sweeper final : public swept_place {
   // Returns true if the file is gone or no longer contains erased records.
   env::awaitable<bool> rewrite(const unused_file& file, known_file& known);
 
-  mutable once_questions once_;
+  mutable one_time_queries once_;
   store_log* store_ = nullptr;  // Exactly one of `store_` and `queue_` is null.
   const ingest::ingest_log* queue_ = nullptr;
   std::string dir_;

@@ -57,7 +57,7 @@ void erase_feature::make_receipts(const bucket_feature& bucket, cases_feature* c
 }
 
 void erase_feature::make_sweepers(standing_feature& standing) {
-  const auto add = [this](std::unique_ptr<swept_place> sweeper) {
+  const auto add = [this](std::unique_ptr<swept_location> sweeper) {
     core_.erasures.add_place(*sweeper);
     sweepers_.push_back(std::move(sweeper));
   };

@@ -12,7 +12,7 @@
 #include "features/erase/node/erasure_watch.h"
 #include "features/erase/node/segment_eraser.h"
 #include "features/erase/node/stopped_search.h"
-#include "features/erase/node/swept_place.h"
+#include "features/erase/node/swept_location.h"
 #include "node/feature.h"
 
 namespace oklog::node {
@@ -43,7 +43,7 @@ class erase_feature final : public feature {
   std::unique_ptr<erasure_maker> maker_;
   std::unique_ptr<erasure_watch> watch_;
   std::unique_ptr<segment_eraser> eraser_;
-  std::vector<std::unique_ptr<swept_place>> sweepers_;
+  std::vector<std::unique_ptr<swept_location>> sweepers_;
   closed_range_counter discards_;
   stopped_search stopped_;
 };

@@ -241,7 +241,7 @@ env::awaitable<result<api::erase_preview>> erasure_maker::make_preview(erasure_r
   e.question_deleted = what.once && excludes(what.asked);
   if (e.question_deleted) e.question.clear();
 
-  erasure_tally tally(of_.documents.shelf(), of_.queries.local.formats());
+  erasure_tally tally(of_.documents.document_set(), of_.queries.local.formats());
   erasure_search search(env_, of_.queries.matches, memory, tally, &out);
   CO_TRY_LET(e.list, co_await choose_lines(search, tally, what, e.facts));
   if (e.closes_topics()) e.question.clear();
@@ -285,7 +285,7 @@ env::awaitable<void> erasure_maker::add_lines_since_preview(erasure& e, ulid sea
   const std::uint64_t ms = searched_to.ms() - std::min(searched_to.ms(), since_preview_margin_ms);
   const auto q = erasure_query(e.question, std::max(e.facts.from, ulid::lowest(ms)), e.facts.to);
   if (!q) co_return;
-  const document::shelf none;
+  const document::document_set none;
   erasure_tally tally(none);
   erasure_search search(env_, of_.queries.matches, query_memory_least, tally, nullptr);
   auto searching = search.find(*q);
@@ -307,7 +307,7 @@ env::awaitable<void> erasure_maker::count_lines_since_preview(erasure& e, ulid s
   const ulid from = ulid::lowest(searched_to.ms() + 1);
   const auto q = erasure_query(topics, from, e.facts.to);
   if (!q) co_return;
-  const document::shelf none;
+  const document::document_set none;
   erasure_tally tally(none);
   erasure_search search(env_, of_.queries.matches, query_memory_least, tally, nullptr);
   auto counting = search.count(*q);

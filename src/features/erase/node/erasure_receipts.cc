@@ -22,18 +22,19 @@ std::string list_digest(const erased_records& list) {
   return to_hex(list.digest().sum);
 }
 
-void add_obstacle(api::place_receipt& to, const std::string& sentence) {
+void add_obstacle(api::location_receipt& to, const std::string& sentence) {
   const bool known = std::ranges::find(to.obstacles, sentence) != to.obstacles.end();
   if (!known && to.obstacles.size() < receipt_obstacles_max) to.obstacles.push_back(sentence);
 }
 
-std::string state_by_files(const api::place_receipt& p) {
+std::string state_by_files(const api::location_receipt& p) {
   const bool gone = p.unchecked == 0 && p.holding == 0 && p.obstacles.empty();
   return std::string(gone ? api::erase_gone : api::erase_working);
 }
 
 // All stores share the bucket, so the receipt uses the report that shows the least progress.
-void add_view_of_bucket(std::optional<api::place_receipt>& bucket, const api::place_receipt& view) {
+void add_view_of_bucket(std::optional<api::location_receipt>& bucket,
+                        const api::location_receipt& view) {
   if (!bucket) bucket.emplace();
   bucket->name = bucket_place;
   bucket->unchecked = std::max(bucket->unchecked, view.unchecked);
@@ -42,17 +43,17 @@ void add_view_of_bucket(std::optional<api::place_receipt>& bucket, const api::pl
   bucket->state = state_by_files(*bucket);
 }
 
-api::erasure_on_node remains_in(const std::vector<const erasure_place*>& places,
+api::erasure_on_node remains_in(const std::vector<const erasure_location*>& places,
                                 const erasure_in_force& e) {
   api::erasure_on_node here;
   here.id = e.id;
   here.list = list_digest(*e.list);
   here.settled = true;
-  for (const erasure_place* place : places) {
+  for (const erasure_location* place : places) {
     const erasure_remains left = place->remains_of(e);
     const bool is_bucket = place->name() == bucket_place;
     if (!is_bucket && place->name() != queue_place && !left.gone()) here.settled = false;
-    api::place_receipt& sum = is_bucket ? here.bucket.emplace() : here.disk;
+    api::location_receipt& sum = is_bucket ? here.bucket.emplace() : here.disk;
     sum.unchecked += left.unchecked;
     sum.holding += left.holding;
     for (const std::string& sentence : left.obstacles) add_obstacle(sum, sentence);
@@ -126,7 +127,7 @@ void erasure_receipts::add_absent(std::vector<node_report>& nodes) const {
   }
   for (const node_report& n : nodes) absent.erase(n.place.node);
   for (const ulid& id : absent) {
-    api::place_receipt& place = nodes.emplace_back().place;
+    api::location_receipt& place = nodes.emplace_back().place;
     place.node = id;
     place.name = name_of(id);
     place.state = api::erase_away;
@@ -241,7 +242,7 @@ api::erase_receipt erasure_receipts::receipt_of(const erasure& e,
   const std::string list = list_digest(*e.list);
   r.settled = roster_.roster().introduced();
   for (const node_report& n : nodes) {
-    api::place_receipt& p = r.nodes.emplace_back(n.place);
+    api::location_receipt& p = r.nodes.emplace_back(n.place);
     const auto said = n.said.find(e.facts.id);
     const cluster::member* const m = members_.find(p.node);
     if (p.state.empty() && m != nullptr && has_reading_mark(e.question) &&
@@ -376,7 +377,7 @@ env::awaitable<result<std::vector<api::erase_receipt>>> erasure_receipts::receip
   }
   for (api::erase_receipt& r : all) {
     r.facts.found.more_days += std::exchange(r.facts.found.days, {}).size();
-    std::erase_if(r.nodes, [](const api::place_receipt& p) { return p.gone(); });
+    std::erase_if(r.nodes, [](const api::location_receipt& p) { return p.gone(); });
   }
   co_return all;
 }

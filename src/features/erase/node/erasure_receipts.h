@@ -61,7 +61,7 @@ class erasure_receipts final : public api::receipt_service {
  private:
   // The report of a node that may have lines. `place.state` is set only if it did not respond.
   struct node_report {
-    api::place_receipt place;
+    api::location_receipt place;
     std::map<ulid, api::erasure_on_node> said;
   };
 

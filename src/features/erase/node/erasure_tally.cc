@@ -25,7 +25,7 @@ bool may_have_matched(const query& q, const record_view& r) {
 
 }  // namespace
 
-erasure_tally::erasure_tally(const document::shelf& documents, const format_set& formats) {
+erasure_tally::erasure_tally(const document::document_set& documents, const format_set& formats) {
   for (const auto& [name, is] : documents.all("transfer")) {
     const auto rule = standing::parse_transfer(is->text);
     if (!rule) continue;
@@ -46,7 +46,7 @@ void erasure_tally::add_output(std::string name, const std::string& question,
                                std::uint64_t from_ms) {
   output o;
   o.name = std::move(name);
-  if (auto q = api::parse_question(question)) {
+  if (auto q = api::parse_saved_query(question)) {
     o.asks = std::move(*q);
     o.asks->from = ulid::lowest(from_ms);
   }

@@ -20,7 +20,7 @@ inline constexpr std::size_t tally_samples_max = 3;
 class erasure_tally {
  public:
   // The outputs and alerts in `documents` are checked to see if they may have sent the matches.
-  explicit erasure_tally(const document::shelf& documents, const format_set& formats = {});
+  explicit erasure_tally(const document::document_set& documents, const format_set& formats = {});
 
   // Returns false once there are more matches than one erasure can hold.
   bool add(const record_view& r);

@@ -23,11 +23,11 @@ constexpr std::size_t places_named_max = 5;
 std::string places_waited_for(const api::erase_receipt& r) {
   std::string names;
   std::size_t count = 0;
-  const auto add = [&](const api::place_receipt& p) {
+  const auto add = [&](const api::location_receipt& p) {
     if (p.gone() || ++count > places_named_max) return;
     names.append(names.empty() ? "" : ", ").append(p.name);
   };
-  for (const api::place_receipt& p : r.nodes) add(p);
+  for (const api::location_receipt& p : r.nodes) add(p);
   if (r.bucket) add(*r.bucket);
   return count > places_named_max ? names + ", ..." : names;
 }

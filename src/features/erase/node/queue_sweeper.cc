@@ -25,7 +25,7 @@ leftover not_compared(const ingest::ingest_log::queued_file& file, std::string o
 
 queue_sweeper::queue_sweeper(env::environment env, erasure_source& erasures, duration delay,
                              ingester& in)
-    : swept_place(env, erasures, delay, queue_idle_pause), in_(in) {}
+    : swept_location(env, erasures, delay, queue_idle_pause), in_(in) {}
 
 std::string queue_sweeper::path_of(const std::string& id) const {
   return in_.log().directory().file(id) + ".*";

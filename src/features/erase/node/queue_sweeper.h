@@ -6,12 +6,12 @@
 #include <map>
 #include <string>
 
-#include "features/erase/node/swept_place.h"
+#include "features/erase/node/swept_location.h"
 #include "node/ingest/ingester.h"
 
 namespace oklog::node {
 
-class queue_sweeper final : public swept_place {
+class queue_sweeper final : public swept_location {
  public:
   // The referenced arguments must outlive the sweeper.
   queue_sweeper(env::environment env, erasure_source& erasures, duration delay, ingester& in);

@@ -8,7 +8,7 @@ constexpr duration refused_idle_pause = std::chrono::minutes(1);
 }  // namespace
 
 refused_sweeper::refused_sweeper(env::environment env, erasure_keeper& erasures, dropper drop)
-    : swept_place(env, erasures, duration::zero(), refused_idle_pause),
+    : swept_location(env, erasures, duration::zero(), refused_idle_pause),
       keeper_(erasures),
       drop_(std::move(drop)),
       once_(erasures) {}

@@ -8,12 +8,12 @@
 #include <set>
 #include <vector>
 
-#include "features/erase/node/once_questions.h"
-#include "features/erase/node/swept_place.h"
+#include "features/erase/node/one_time_queries.h"
+#include "features/erase/node/swept_location.h"
 
 namespace oklog::node {
 
-class refused_sweeper final : public swept_place {
+class refused_sweeper final : public swept_location {
  public:
   using questions = std::vector<std::shared_ptr<const query>>;
   // Removes the rejected lines that match any of the queries.
@@ -30,7 +30,7 @@ class refused_sweeper final : public swept_place {
 
   const erasure_keeper& keeper_;
   dropper drop_;
-  mutable once_questions once_;
+  mutable one_time_queries once_;
   std::set<ulid> asked_;
   bool failing_ = false;  // True if the last attempt failed, which has been logged.
 };

@@ -10,14 +10,14 @@
 #include <string>
 #include <vector>
 
-#include "node/erasures/erasure_place.h"
+#include "node/erasures/erasure_location.h"
 #include "node/erasures/erasure_source.h"
 #include "node/store/storer.h"
 #include "oklog/store/erasure_checks.h"
 
 namespace oklog::node {
 
-class segment_eraser final : public erasure_place {
+class segment_eraser final : public erasure_location {
  public:
   // `searching` returns true while this node runs a query. The references must outlive the eraser.
   segment_eraser(env::environment env, storer& store, erasure_source& source,

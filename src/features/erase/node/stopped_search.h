@@ -7,14 +7,14 @@
 #include <string>
 #include <vector>
 
-#include "node/erasures/erasure_place.h"
+#include "node/erasures/erasure_location.h"
 #include "node/erasures/erasure_source.h"
 #include "oklog/ingest/ingest_log.h"
 #include "oklog/store/store_log.h"
 
 namespace oklog::node {
 
-class stopped_search final : public erasure_place {
+class stopped_search final : public erasure_location {
  public:
   // The arguments must outlive this object. `store` or `queue` is null if the node has none.
   stopped_search(env::environment env, erasure_source& erasures, const store_log* store,

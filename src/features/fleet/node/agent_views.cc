@@ -11,7 +11,8 @@ constexpr std::string_view runs_twice =
     "two agents are reporting under this name, which can happen when a machine is cloned. Start "
     "one of them with a different -agent.id";
 
-std::vector<std::string> tags_now(const fleet::agent_report& said, const document::shelf& all) {
+std::vector<std::string> tags_now(const fleet::agent_report& said,
+                                  const document::document_set& all) {
   const document::edition* const is = all.find({std::string(fleet::agent_kind), said.id});
   if (is == nullptr) return fleet::tags_in_force(said.tags, {});
   const auto changed = fleet::parse_agent_document(is->text);
@@ -28,7 +29,7 @@ api::agent_state state_of(const heard_agent& a, boot_time now) {
 }
 
 std::vector<api::seen_agent> as_seen(const std::vector<heard_agent>& some,
-                                     const document::shelf& all, boot_time now) {
+                                     const document::document_set& all, boot_time now) {
   std::vector<api::seen_agent> seen;
   seen.reserve(some.size());
   for (const heard_agent& a : some) {

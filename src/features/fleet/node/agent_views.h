@@ -14,7 +14,7 @@ api::agent_state state_of(const heard_agent& a, boot_time now);
 // Returns the agents with their effective tags, sorted by host. This takes milliseconds, so run it
 // in the thread pool.
 std::vector<api::seen_agent> as_seen(const std::vector<heard_agent>& some,
-                                     const document::shelf& all, boot_time now);
+                                     const document::document_set& all, boot_time now);
 std::vector<fleet::known_agent> as_known(const std::vector<api::seen_agent>& agents);
 
 // Exports the agents that `which` accepts, and all removed agents, for another node or the file.

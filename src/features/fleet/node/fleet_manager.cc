@@ -104,10 +104,10 @@ void fleet_manager::add_kinds() {
 }
 
 env::awaitable<result<>> fleet_manager::judge_share(document::title of, std::string next) {
-  const document::edition* now = documents_.shelf().find(of);
+  const document::edition* now = documents_.document_set().find(of);
   if (now == nullptr) co_return result<>{};
   const api::fleet_view all = co_await view();
-  now = documents_.shelf().find(of);
+  now = documents_.document_set().find(of);
   if (now == nullptr) co_return result<>{};
   co_return check_share(of.name, *now, next, all.agents);
 }
@@ -219,8 +219,8 @@ const fleet::order_maker& fleet_manager::maker() {
 
 // Lists this node first. In a large cluster, each agent gets its own fixed subset of the nodes. An
 // agent that connected without TLS gets non-TLS addresses, because it may not trust our CA.
-api::agent_answer fleet_manager::answer_to(const std::string& id, bool secure) const {
-  api::agent_answer a;
+api::agent_report_response fleet_manager::answer_to(const std::string& id, bool secure) const {
+  api::agent_report_response a;
   const cluster::member& self = members_.self();
   a.node = format(self.id);
   const ulid cluster = members_.id_for_agents();
@@ -258,9 +258,10 @@ void fleet_manager::withhold_other_topics(const access::principal& who, const st
   });
 }
 
-env::awaitable<result<api::agent_answer>> fleet_manager::hear(const http::request& by,
-                                                              fleet::agent_report how,
-                                                              std::string known, duration wait) {
+env::awaitable<result<api::agent_report_response>> fleet_manager::hear(const http::request& by,
+                                                                       fleet::agent_report how,
+                                                                       std::string known,
+                                                                       duration wait) {
   CO_TRY(can_answer(how.leaving));
   heard_agent a{on_one_line(by.body) ? by.body : fleet::to_json(how), how.leaving, node(),
                 authorizer_.ip_of(by), env_.clock.boot()};
@@ -278,7 +279,7 @@ env::awaitable<result<api::agent_answer>> fleet_manager::hear(const http::reques
     std::string digest = digest_of(orders);
     const boot_time now = env_.clock.boot();
     if (digest != known || now >= until) {
-      api::agent_answer answer = answer_to(how.id, by.secure);
+      api::agent_report_response answer = answer_to(how.id, by.secure);
       if (digest != known && !how.leaving) answer.orders = std::move(orders);
       answer.digest = std::move(digest);
       co_return answer;
@@ -305,7 +306,7 @@ env::awaitable<api::fleet_view> fleet_manager::view() {
   co_return v;
 }
 
-env::awaitable<result<fleet::fleet_reach>> fleet_manager::reach(
+env::awaitable<result<fleet::fleet_preview>> fleet_manager::reach(
     fleet::proposal change, const std::atomic<bool>& cancelled) {
   const api::fleet_view all = co_await view();
   const api::written_documents_ptr documents = documents_.written();

@@ -41,11 +41,13 @@ class fleet_manager final : public api::fleet_service {
 
   // --- api::fleet_service
   ulid node() const override { return members_.self().id; }
-  env::awaitable<result<api::agent_answer>> hear(const http::request& by, fleet::agent_report how,
-                                                 std::string known, duration wait) override;
+  env::awaitable<result<api::agent_report_response>> hear(const http::request& by,
+                                                          fleet::agent_report how,
+                                                          std::string known,
+                                                          duration wait) override;
   env::awaitable<api::fleet_view> view() override;
-  env::awaitable<result<fleet::fleet_reach>> reach(fleet::proposal change,
-                                                   const std::atomic<bool>& cancelled) override;
+  env::awaitable<result<fleet::fleet_preview>> reach(fleet::proposal change,
+                                                     const std::atomic<bool>& cancelled) override;
   env::awaitable<result<>> forget(std::string id) override;
   api::heard_agents own(std::uint64_t since) const override;
   void forget_here(const std::string& id) override { (void)agents_.forget(id, env_.clock.boot()); }
@@ -65,7 +67,7 @@ class fleet_manager final : public api::fleet_service {
   result<> can_answer(bool leaving) const;
   // Returns the `order_maker` for the current documents.
   const fleet::order_maker& maker();
-  api::agent_answer answer_to(const std::string& id, bool secure) const;
+  api::agent_report_response answer_to(const std::string& id, bool secure) const;
   void withhold_other_topics(const access::principal& who, const std::string& id,
                              fleet::orders& orders);
   env::awaitable<void> watch_documents();

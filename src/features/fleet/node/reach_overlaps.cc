@@ -11,7 +11,7 @@
 namespace oklog::node {
 namespace {
 
-using overlap = fleet::input_reach::overlap;
+using overlap = fleet::input_preview::overlap;
 // This map is sorted by input name, which is the order in which an agent tries the inputs.
 using rules_by_name = std::map<std::string, input::file_rule>;
 using running_rules = std::map<std::string, const input::file_rule*>;
@@ -94,12 +94,12 @@ void merge_overlap(std::vector<overlap>& all, overlap one) {
 
 }  // namespace
 
-void add_overlaps(fleet::fleet_reach& reach, const fleet::proposal& change,
-                  const document::shelf& in_force, const std::vector<api::seen_agent>& agents,
-                  const std::atomic<bool>& cancelled) {
+void add_overlaps(fleet::fleet_preview& reach, const fleet::proposal& change,
+                  const document::document_set& in_force,
+                  const std::vector<api::seen_agent>& agents, const std::atomic<bool>& cancelled) {
   // Maps each agent's ID to the states that its inputs will have after the change.
-  std::map<std::string, std::vector<std::pair<fleet::input_reach*, fleet::wanted>>> effects;
-  for (fleet::input_reach& of_input : reach) {
+  std::map<std::string, std::vector<std::pair<fleet::input_preview*, fleet::wanted>>> effects;
+  for (fleet::input_preview& of_input : reach) {
     for (const auto& agent : of_input.affected) {
       effects[agent.id].emplace_back(&of_input, agent.state);
     }

@@ -10,8 +10,8 @@
 namespace oklog::node {
 
 // `reach` must be the result of fleet::reach_of() for the same change, documents and agents.
-void add_overlaps(fleet::fleet_reach& reach, const fleet::proposal& change,
-                  const document::shelf& in_force, const std::vector<api::seen_agent>& agents,
-                  const std::atomic<bool>& cancelled);
+void add_overlaps(fleet::fleet_preview& reach, const fleet::proposal& change,
+                  const document::document_set& in_force,
+                  const std::vector<api::seen_agent>& agents, const std::atomic<bool>& cancelled);
 
 }  // namespace oklog::node

@@ -51,7 +51,8 @@ void formats_feature::read_documents() {
   unused_.clear();
   std::vector<format_ptr> custom;
   std::uint64_t version = 0;
-  for (const auto& [name, edition] : core_.documents.shelf().all_newest(formats::format_kind)) {
+  for (const auto& [name, edition] :
+       core_.documents.document_set().all_newest(formats::format_kind)) {
     version += edition->at.number;
     if (edition->deleted) continue;
     const auto known = previous.find(edition->at);

@@ -33,7 +33,7 @@ cluster_hold hold_feature::current() {
   if (std::exchange(versions_, now) == now) return hold_;
   hold_ = {};
   const std::optional<restore_hold::record> record =
-      restore_hold::find_record(core_.documents.shelf());
+      restore_hold::find_record(core_.documents.document_set());
   if (!record) {
     // A node that has just joined or has lost its documents must assume that the hold is still on.
     hold_.on = std::ranges::any_of(core_.members.all(), belongs_to_restored_cluster);
@@ -62,14 +62,14 @@ void hold_feature::add_status(api::node_status& s) const {
 
 restore_hold::resume_plan hold_feature::summary() const {
   const restore_hold::record record =
-      restore_hold::find_record(core_.documents.shelf()).value_or(restore_hold::record());
+      restore_hold::find_record(core_.documents.document_set()).value_or(restore_hold::record());
   restore_hold::resume_plan plan;
   plan.on_hold = core_.members.hold().on;
   plan.old_cluster_gone = record.old_gone;
   if (record.old_cluster != ulid{}) plan.old_cluster = record.old_cluster;
   plan.backup_to = record.backup_to;
   plan.has_bucket = core_.settings.st.bucket.on();
-  for (const auto& [name, is] : core_.documents.shelf().all("alert")) {
+  for (const auto& [name, is] : core_.documents.document_set().all("alert")) {
     if (!document::is_paused(is->text)) ++plan.alerts;
   }
   return plan;
@@ -97,7 +97,7 @@ env::awaitable<result<>> hold_feature::resume(const http::request& r, http::resp
     co_return fail(errc::invalid, "old-cluster-gone: expected 0 or 1");
   }
   const document::title title = restore_hold::record_title();
-  const document::edition* const stored = core_.documents.shelf().find(title);
+  const document::edition* const stored = core_.documents.document_set().find(title);
   if (stored == nullptr && !core_.members.hold().on) {
     co_return fail(errc::conflict,
                    "there is no hold to end, because this cluster was not restored from a backup");
@@ -108,7 +108,7 @@ env::awaitable<result<>> hold_feature::resume(const http::request& r, http::resp
         "this node has just joined the cluster and is still catching up. Try again in a moment");
   }
   restore_hold::record record =
-      restore_hold::find_record(core_.documents.shelf()).value_or(restore_hold::record());
+      restore_hold::find_record(core_.documents.document_set()).value_or(restore_hold::record());
   if (record.paused) record.resumed = core_.common_time.clock.now();
   record.paused = false;
   record.old_gone = record.old_gone || gone == "1";

@@ -81,7 +81,7 @@ env::awaitable<result<standing::sent_set>> read_sent(env::scheduler& loop, state
 env::awaitable<result<bool>> find_unsent(http::client client, std::string node, query q,
                                          const standing::sent_set& sent,
                                          restore_hold::output_position& position) {
-  CO_TRY_LET(api::records_answer answer,
+  CO_TRY_LET(api::records_response answer,
              co_await api::ask_records(client, std::move(node), std::move(q)));
   bool found = false;
   while (!found) {
@@ -107,8 +107,8 @@ env::awaitable<result<>> find_position(const node_core& core, state_journal& jou
   if (!rule.list.empty() && core.lists != nullptr) {
     CO_TRY_LET(list, co_await core.lists->find(rule.list, api::list_use::alert, std::nullopt));
   }
-  CO_TRY_LET(query q, api::parse_question(rule.question, list));
-  const std::string name = api::format_question(q);
+  CO_TRY_LET(query q, api::parse_saved_query(rule.question, list));
+  const std::string name = api::format_saved_query(q);
   q = standing::without_own_audit(std::move(q));
   q.from_given = true;
   const http::client client(core.env);
@@ -159,7 +159,7 @@ env::awaitable<void> add_positions(const node_core& core, journal_service& journ
 restore_hold::store_deletions own_deletions(const node_core& core) {
   const store_log& log = core.store->log();
   // Include shorter retention periods that are still pending, because they will soon delete lines.
-  const keep_rules rules(log.rules().others(), written_rules(core.documents.shelf()));
+  const keep_rules rules(log.rules().others(), written_rules(core.documents.document_set()));
   const wall_time now = core.common_time.clock.now();
   const removal_terms terms{rules, log.has_bucket(),
                             core.store->options().log.retention.retain_bytes, now, now};

@@ -11,16 +11,16 @@ keep_feature::keep_feature(const node_core& core, const bucket_feature& bucket,
       bucket_(bucket),
       growth_(core.env, core.disk, core.in, core.store, core.settings.in.log) {
   if (core.store != nullptr) {
-    rules_ = std::make_unique<rule_keeper>(core.env, core.members, core.formats, core.documents,
-                                           *core.store);
+    rules_ = std::make_unique<retention_rule_manager>(core.env, core.members, core.formats,
+                                                      core.documents, *core.store);
   }
   if (!core.knows(cluster::classes_format)) return;
   const auto hosts_with = [this](std::string topic) {
     return core_.queries.local.holdings().hosts_with(std::move(topic));
   };
-  keep_answers::parts parts{core.members, core.documents, jobs,       bucket,
-                            hosts_with,   rules_.get(),   core.store, &core.disk};
-  answers_ = std::make_unique<keep_answers>(core.common_time, std::move(parts));
+  retention_handlers::parts parts{core.members, core.documents, jobs,       bucket,
+                                  hosts_with,   rules_.get(),   core.store, &core.disk};
+  answers_ = std::make_unique<retention_handlers>(core.common_time, std::move(parts));
 }
 
 env::awaitable<result<>> keep_feature::open() {

@@ -6,7 +6,7 @@
 
 #include "features/bucket/node/bucket_feature.h"
 #include "features/keep/node/growth_watch.h"
-#include "features/keep/node/keep_answers.h"
+#include "features/keep/node/retention_handlers.h"
 #include "node/feature.h"
 
 namespace oklog::node {
@@ -24,8 +24,8 @@ class keep_feature final : public feature {
  private:
   const node_core& core_;
   const bucket_feature& bucket_;
-  std::unique_ptr<rule_keeper> rules_;     // Null if the node has no store.
-  std::unique_ptr<keep_answers> answers_;  // Null if the node emulates an older version.
+  std::unique_ptr<retention_rule_manager> rules_;  // Null if the node has no store.
+  std::unique_ptr<retention_handlers> answers_;    // Null if the node emulates an older version.
   growth_watch growth_;
 };
 

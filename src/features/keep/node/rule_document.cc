@@ -55,7 +55,7 @@ result<topic_rule> parse_new_rule(std::string_view name, std::string_view text) 
   return rule;
 }
 
-keep_rules::by_topic written_rules(const document::shelf& all) {
+keep_rules::by_topic written_rules(const document::document_set& all) {
   keep_rules::by_topic rules;
   for (const auto& [name, is] : all.all(keep_kind)) {
     if (const auto rule = parse_rule(name, is->text)) rules.emplace(rule->topic, rule->time);

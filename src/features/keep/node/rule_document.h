@@ -31,6 +31,6 @@ result<topic_rule> parse_rule(std::string_view name, std::string_view text);
 result<topic_rule> parse_new_rule(std::string_view name, std::string_view text);
 
 // Returns the saved rules, whether or not they are in effect yet. Unreadable rules are skipped.
-keep_rules::by_topic written_rules(const document::shelf& all);
+keep_rules::by_topic written_rules(const document::document_set& all);
 
 }  // namespace oklog::node

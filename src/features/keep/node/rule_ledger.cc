@@ -43,7 +43,7 @@ constexpr json_struct ledger_file_json([](auto& f, auto& entries) {
 
 }  // namespace
 
-bool rule_ledger::learn(const document::shelf& all) {
+bool rule_ledger::learn(const document::document_set& all) {
   unreadable_.clear();
   bool changed = false;
   for (const auto& [name, newest] : all.all_newest(keep_kind)) {
@@ -59,7 +59,7 @@ bool rule_ledger::learn(const document::shelf& all) {
 }
 
 // Also reads rule versions that this store missed, because other stores may have applied them.
-bool rule_ledger::learn_one(const document::shelf& all, const document::title& of) {
+bool rule_ledger::learn_one(const document::document_set& all, const document::title& of) {
   const auto known = entries_.find(of.name);
   entry e = known == entries_.end() ? entry{} : known->second;
   const document::version seen = e.at;

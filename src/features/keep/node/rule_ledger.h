@@ -23,7 +23,7 @@ class rule_ledger {
 
   // Reads new versions of the rules, and returns true if there were any. A topic keeps its rule if
   // its document is unreadable or has disappeared.
-  bool learn(const document::shelf& all);
+  bool learn(const document::document_set& all);
   // Advances all delays by the given amount of uptime.
   void advance(duration by);
   // Advances the delays to match another store that has known the same rule versions for longer.
@@ -58,7 +58,7 @@ class rule_ledger {
     std::vector<former_rule> former;  // Oldest first.
   };
 
-  bool learn_one(const document::shelf& all, const document::title& of);
+  bool learn_one(const document::document_set& all, const document::title& of);
   void add_former(entry& e, const std::optional<keep_time>& rule) const;
   void forget_expired(entry& e) const;
   keep_time time_of(const entry& e, duration from_now = {}) const;

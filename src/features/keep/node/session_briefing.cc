@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "features/keep/keep_api.h"
+#include "features/keep/node/retention_rule_manager.h"
 #include "features/keep/node/rule_document.h"
-#include "features/keep/node/rule_keeper.h"
 #include "features/standing/alert_rule.h"
 #include "node/documents/document_keeper.h"
 #include "node/ingest/session_updates.h"
@@ -23,7 +23,7 @@ std::uint64_t briefed_ms(duration d) {
   return static_cast<std::uint64_t>(std::max(d, duration::zero()) / std::chrono::milliseconds(1));
 }
 
-duration longest_alert(const document::shelf& documents) {
+duration longest_alert(const document::document_set& documents) {
   duration longest{};
   for (const auto& [name, is] : documents.all("alert")) {
     const auto rule = standing::parse_alert(is->text);
@@ -46,10 +46,10 @@ class briefing {
     if (!others_) return std::nullopt;
     if (std::exchange(read_version_, documents_.version()) != documents_.version()) {
       kept_.topics.clear();
-      for (const auto& [topic, time] : written_rules(documents_.shelf())) {
+      for (const auto& [topic, time] : written_rules(documents_.document_set())) {
         kept_.topics.emplace(topic, briefed_ms(time.longest()));
       }
-      kept_.alerts_ms = briefed_ms(longest_alert(documents_.shelf()));
+      kept_.alerts_ms = briefed_ms(longest_alert(documents_.document_set()));
     }
     kept_.others_ms = briefed_ms(others_->longest());
     return kept_;
@@ -61,7 +61,7 @@ class briefing {
     std::vector<cluster::member> stores = members_.others(serves_store_now);
     if (stores.empty()) co_return briefing_every;
     const cluster::member& one = stores[env_.random.below(stores.size())];
-    api::keeping_question only_rules;
+    api::retention_request only_rules;
     auto asking = api::ask_keeping(env_, format(one.data.api()), one.id, std::move(only_rules));
     const auto theirs = co_await std::move(asking);
     if (theirs) others_ = theirs->others;

@@ -13,14 +13,14 @@ namespace {
 
 // A query that this version cannot parse is assumed to read every topic.
 bool question_reads_topic(const std::string& question, const std::string& topic) {
-  const auto q = api::parse_question(question);
+  const auto q = api::parse_saved_query(question);
   return !q || standing::without_own_audit(*q).wants_topic(topic);
 }
 
 }  // namespace
 
 std::vector<api::notice> alerts_needing(const std::string& topic, duration kept,
-                                        const document::shelf& all) {
+                                        const document::document_set& all) {
   std::vector<api::notice> found;
   for (const auto& [name, is] : all.all("alert")) {
     const auto rule = standing::parse_alert(is->text);
@@ -34,7 +34,7 @@ std::vector<api::notice> alerts_needing(const std::string& topic, duration kept,
 }
 
 std::vector<api::notice> transfers_needing(const std::string& topic, duration kept,
-                                           const document::shelf& all,
+                                           const document::document_set& all,
                                            const api::standing_report& states) {
   std::vector<api::notice> found;
   for (const api::standing_status& state : states.standing) {

@@ -18,7 +18,8 @@ constexpr std::size_t pipeline_threads_max = 16;
 constexpr std::size_t thread_bytes_least = std::size_t{64} * 1024;  // Bytes of records per thread.
 constexpr std::size_t thread_bytes_max = std::size_t{1024} * 1024;
 
-logql::first_lines::options lines_wanted_by(const api::loki::log_question& q, std::size_t memory) {
+logql::first_lines::options lines_wanted_by(const api::loki::log_query_request& q,
+                                            std::size_t memory) {
   return {.start_ns = q.range.start.time_since_epoch().count(),
           .end_ns = q.range.end.time_since_epoch().count(),
           .forward = q.forward,
@@ -28,8 +29,8 @@ logql::first_lines::options lines_wanted_by(const api::loki::log_question& q, st
 
 }  // namespace
 
-result<compiled_logs> compiled_logs::make(const api::loki::log_question& q, env::filesystem& fs,
-                                          const format_set& formats) {
+result<compiled_logs> compiled_logs::make(const api::loki::log_query_request& q,
+                                          env::filesystem& fs, const format_set& formats) {
   logql::pipeline_options options;
   options.tenants = q.by.tenants;
   options.now_ns = q.by.now.time_since_epoch().count();
@@ -41,7 +42,7 @@ result<compiled_logs> compiled_logs::make(const api::loki::log_question& q, env:
 }
 
 log_search::log_search(env::scheduler& loop, const match_sources& matches,
-                       const api::loki::log_question& q, const compiled_logs& compiled,
+                       const api::loki::log_query_request& q, const compiled_logs& compiled,
                        std::size_t memory)
     : loop_(loop),
       matches_(matches.as_one_query("loki-lines")),

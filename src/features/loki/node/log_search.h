@@ -22,7 +22,7 @@ inline constexpr std::size_t log_answer_bytes_least = std::size_t{16} << 20;
 // A log query that has been validated and compiled, so running it cannot cause a syntax error.
 struct compiled_logs {
   // Call this on the thread pool, because it may read time zones from `fs`.
-  static result<compiled_logs> make(const api::loki::log_question& q, env::filesystem& fs,
+  static result<compiled_logs> make(const api::loki::log_query_request& q, env::filesystem& fs,
                                     const format_set& formats);
 
   logql::pipeline stages;
@@ -38,8 +38,9 @@ struct found_lines {
 class log_search {
  public:
   // All references must outlive this object. `memory` is the budget for buffered matches.
-  log_search(env::scheduler& loop, const match_sources& matches, const api::loki::log_question& q,
-             const compiled_logs& compiled, std::size_t memory);
+  log_search(env::scheduler& loop, const match_sources& matches,
+             const api::loki::log_query_request& q, const compiled_logs& compiled,
+             std::size_t memory);
 
   // Call this only once. Fails with errc::cancelled if the query is cancelled.
   env::awaitable<result<found_lines>> run();
@@ -61,7 +62,7 @@ class log_search {
 
   env::scheduler& loop_;
   const match_sources matches_;
-  const api::loki::log_question& q_;
+  const api::loki::log_query_request& q_;
   const compiled_logs& compiled_;
   const std::size_t memory_;
   const std::size_t threads_;

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "features/loki/node/question_runner.h"
+#include "features/loki/node/request_runner.h"
 #include "features/loki/routes/loki_answer.h"
 #include "oklog/base/bytes.h"
 
@@ -64,7 +64,7 @@ std::string dropped_lines_warning(std::uint64_t count) {
 }  // namespace
 
 log_tail::log_tail(env::environment env, const match_sources& matches,
-                   const api::loki::tail_question& q, const compiled_logs& compiled,
+                   const api::loki::tail_request& q, const compiled_logs& compiled,
                    const http::request& upgrade, http::responder& out)
     : answer_writer(out),
       env_(env),

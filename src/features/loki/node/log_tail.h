@@ -17,7 +17,7 @@ namespace oklog::node {
 class log_tail final : private answer_writer {
  public:
   // All references must outlive this object.
-  log_tail(env::environment env, const match_sources& matches, const api::loki::tail_question& q,
+  log_tail(env::environment env, const match_sources& matches, const api::loki::tail_request& q,
            const compiled_logs& compiled, const http::request& upgrade, http::responder& out);
 
   // Runs until the client disconnects or the node stops. Sends 429 if there are too many streams.
@@ -44,7 +44,7 @@ class log_tail final : private answer_writer {
 
   env::environment env_;
   const match_sources& matches_;
-  const api::loki::tail_question& q_;
+  const api::loki::tail_request& q_;
   const compiled_logs& compiled_;
   const erased_ptr erased_at_start_;
   http::websocket socket_;

@@ -1,10 +1,10 @@
 // Creates and connects the components of a node that serve Loki's read API.
 #pragma once
 
-#include "features/loki/node/browse_answers.h"
-#include "features/loki/node/log_answers.h"
+#include "features/loki/node/browse_handlers.h"
+#include "features/loki/node/log_query_handlers.h"
 #include "features/loki/node/metric_queries.h"
-#include "features/loki/node/question_runner.h"
+#include "features/loki/node/request_runner.h"
 #include "node/feature.h"
 #include "node/query/query_services.h"
 
@@ -19,10 +19,10 @@ class loki_feature final : public feature {
 
  private:
   env::environment env_;
-  question_runner runner_;
-  log_answers logs_;
+  request_runner runner_;
+  log_query_handlers logs_;
   metric_queries metrics_;
-  browse_answers browsing_;
+  browse_handlers browsing_;
 };
 
 }  // namespace oklog::node

@@ -30,7 +30,7 @@ error refusal_of_series(series_refusal why) {
 // Runs one metric query, from planning to the JSON response.
 class metric_queries::job {
  public:
-  job(const metric_queries& owner, const api::loki::metric_question& q)
+  job(const metric_queries& owner, const api::loki::metric_request& q)
       : owner_(owner), env_(owner.env_), q_(q), evaluated_(env_.loop) {}
 
   // `memory` is the budget for buffered matches.
@@ -59,13 +59,13 @@ class metric_queries::job {
   // Runs on the thread pool because it compiles regexes. Validates the query before reading data.
   result<> plan(const format_set& formats) {
     TRY_LET(plan_, logql::metric_plan::make(q_.expression, q_.times));
-    const logql::question_context context{q_.by.tenants, q_.by.now.time_since_epoch().count(),
-                                          q_.by.accepts_cut, format_choice(formats)};
+    const logql::request_context context{q_.by.tenants, q_.by.now.time_since_epoch().count(),
+                                         q_.by.accepts_cut, format_choice(formats)};
     env::time_zones zones(env_.fs);
     const logql::zone_finder find_zone = [&zones](std::string_view name) {
       return zones.named(name);
     };
-    for (const logql::sample_question& question : plan_.questions()) {
+    for (const logql::sample_request& question : plan_.questions()) {
       count_question asked{.memory = owner_.budget_};
       TRY_LET(asked.series, logql::make_series_question(question, context, find_zone));
       ranges_.push_back({std::nullopt, time_histogram({}, std::move(asked))});
@@ -124,7 +124,7 @@ class metric_queries::job {
     ranges_.clear();
     std::string json;
     logql::append_result_json(json, found);
-    const api::loki::answer_cost cost{stats_, env_.clock.boot() - begun_, found.all.size()};
+    const api::loki::response_cost cost{stats_, env_.clock.boot() - begun_, found.all.size()};
     return api::loki::result_answer(json, cost, warnings);
   }
 
@@ -148,7 +148,7 @@ class metric_queries::job {
 
   const metric_queries& owner_;
   env::environment env_;
-  const api::loki::metric_question& q_;
+  const api::loki::metric_request& q_;
   boot_time begun_;
   logql::metric_plan plan_;
   std::vector<range_count> ranges_;  // One per element of plan_.questions().
@@ -160,10 +160,10 @@ class metric_queries::job {
   result<std::string> answer_ = fail(errc::cancelled, "the query was stopped");
 };
 
-env::awaitable<result<>> metric_queries::answer_metric(const api::loki::metric_question& q,
+env::awaitable<result<>> metric_queries::answer_metric(const api::loki::metric_request& q,
                                                        http::responder& out) {
   job one(*this, q);
-  const question_runner::work work = [&one](std::size_t memory) { return one.run(memory); };
+  const request_runner::work work = [&one](std::size_t memory) { return one.run(memory); };
   co_return co_await runner_.answer(out, work);
 }
 

@@ -21,7 +21,7 @@ constexpr duration example_lookup_time = std::chrono::seconds(2);
 class pattern_search {
  public:
   pattern_search(env::environment env, const match_sources& matches,
-                 const api::loki::patterns_question& q, std::size_t memory, table_budget& tables)
+                 const api::loki::patterns_request& q, std::size_t memory, table_budget& tables)
       : env_(env), matches_(matches), q_(q), memory_(memory), room_(tables) {}
 
   env::awaitable<result<std::string>> run();
@@ -42,9 +42,9 @@ class pattern_search {
 
   env::environment env_;
   const match_sources& matches_;
-  const api::loki::patterns_question& q_;
+  const api::loki::patterns_request& q_;
   std::size_t memory_;
-  question_room room_;
+  query_reservation room_;
   time_histogram counts_;
   coverage covered_;
 };
@@ -212,7 +212,7 @@ env::awaitable<result<std::string>> pattern_search::run() {
 
 env::awaitable<result<std::string>> search_patterns(env::environment env,
                                                     const match_sources& matches,
-                                                    const api::loki::patterns_question& q,
+                                                    const api::loki::patterns_request& q,
                                                     std::size_t memory, table_budget& tables) {
   const match_sources timed = matches.as_one_query("loki-patterns");
   pattern_search search(env, timed, q, memory, tables);

@@ -13,7 +13,7 @@ namespace oklog::node {
 // response. The arguments must outlive the coroutine. Fails with errc::cancelled if cancelled.
 env::awaitable<result<std::string>> search_patterns(env::environment env,
                                                     const match_sources& matches,
-                                                    const api::loki::patterns_question& q,
+                                                    const api::loki::patterns_request& q,
                                                     std::size_t memory, table_budget& tables);
 
 }  // namespace oklog::node

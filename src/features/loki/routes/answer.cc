@@ -35,7 +35,7 @@ std::string hyphenate_timeouts(std::string_view text) {
   return out;
 }
 
-std::string stats_json(const answer_cost& cost) {
+std::string stats_json(const response_cost& cost) {
   const double seconds = in_seconds(cost.took);
   const auto per_second = [&](std::uint64_t n) {
     return seconds > 0 ? static_cast<std::uint64_t>(static_cast<double>(n) / seconds) : 0;
@@ -104,7 +104,7 @@ void append_warnings(std::string& out, const std::vector<std::string>& warnings)
   out.back() = ']';
 }
 
-std::string result_answer(std::string_view result, const answer_cost& cost,
+std::string result_answer(std::string_view result, const response_cost& cost,
                           const std::vector<std::string>& warnings) {
   std::string out = R"({"status":"success","data":{)";
   out.reserve(result.size() + 512);
@@ -114,7 +114,7 @@ std::string result_answer(std::string_view result, const answer_cost& cost,
   return out;
 }
 
-std::string legacy_answer(std::string_view result, const answer_cost& cost,
+std::string legacy_answer(std::string_view result, const response_cost& cost,
                           const std::vector<std::string>& warnings) {
   std::string out = "{";
   out.append(result).append(R"(,"stats":)").append(stats_json(cost));

@@ -42,7 +42,7 @@ std::string detected_fields_answer(std::size_t limit, bool is_default,
   return object_answer(std::move(j), warnings);
 }
 
-result<fields_question> read_detected_fields(const request& r, std::string values_of) {
+result<fields_request> read_detected_fields(const request& r, std::string values_of) {
   TRY_LET(const time_range range, r.range());
   TRY_LET(const std::size_t line_limit, read_positive(r, "line_limit", detected_lines_usually));
   if (line_limit > lines_max) return too_many_lines(line_limit);
@@ -52,22 +52,21 @@ result<fields_question> read_detected_fields(const request& r, std::string value
   TRY_LET(const logql::expression parsed, logql::parse(r.text("query")));
   const auto* const lines = std::get_if<logql::log_query>(&parsed);
   if (lines == nullptr) return bad_request("only log selector is supported");
-  return fields_question{
-      {.by = r.by(), .lines = *lines, .range = range, .limit = line_limit},
-      logql::field_summary(limit, std::move(values_of)),
-      std::bind_front(detected_fields_answer, limit, r.text(limit_name).empty())};
+  return fields_request{{.by = r.by(), .lines = *lines, .range = range, .limit = line_limit},
+                        logql::field_summary(limit, std::move(values_of)),
+                        std::bind_front(detected_fields_answer, limit, r.text(limit_name).empty())};
 }
 
 env::awaitable<result<>> handle_detected_fields(browse_service& service, const request& r,
                                                 http::responder& out) {
-  CO_TRY_LET(const fields_question q, read_detected_fields(r, ""));
+  CO_TRY_LET(const fields_request q, read_detected_fields(r, ""));
   co_return co_await service.answer_fields(q, out);
 }
 
 env::awaitable<result<>> handle_detected_values(browse_service& service, const request& r,
                                                 http::responder& out) {
   CO_TRY_LET(std::string name, name_in_path(r, field_values_path));
-  CO_TRY_LET(const fields_question q, read_detected_fields(r, std::move(name)));
+  CO_TRY_LET(const fields_request q, read_detected_fields(r, std::move(name)));
   co_return co_await service.answer_fields(q, out);
 }
 
@@ -87,7 +86,7 @@ std::string patterns_answer(const patterns_over_time& found,
   return object_answer(std::move(j), warnings);
 }
 
-result<patterns_question> read_loki_patterns(const request& r) {
+result<patterns_request> read_loki_patterns(const request& r) {
   TRY_LET(const time_range range, r.range());
   TRY_LET(const duration step, r.step(range));
   logql::log_query lines;
@@ -105,17 +104,17 @@ result<patterns_question> read_loki_patterns(const request& r) {
     asked.exact = asked.exact && narrowed.exact;
     of_levels.push_back({level, std::move(narrowed.asked)});
   }
-  return patterns_question{.by = r.by(),
-                           .lines = std::move(asked),
-                           .of_levels = std::move(of_levels),
-                           .selector = std::move(selector),
-                           .step = step,
-                           .answer = patterns_answer};
+  return patterns_request{.by = r.by(),
+                          .lines = std::move(asked),
+                          .of_levels = std::move(of_levels),
+                          .selector = std::move(selector),
+                          .step = step,
+                          .answer = patterns_answer};
 }
 
 env::awaitable<result<>> handle_loki_patterns(browse_service& service, const request& r,
                                               http::responder& out) {
-  CO_TRY_LET(const patterns_question q, read_loki_patterns(r));
+  CO_TRY_LET(const patterns_request q, read_loki_patterns(r));
   co_return co_await service.answer_patterns(q, out);
 }
 

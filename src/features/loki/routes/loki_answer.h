@@ -31,7 +31,7 @@ std::string partial_warning(const std::string& sentence);
 // Appends `,"warnings":[...]` if there are any warnings.
 void append_warnings(std::string& out, const std::vector<std::string>& warnings);
 
-struct answer_cost {
+struct response_cost {
   query_stats stats = {};  // From shown_stats(), which hides details the client may not see.
   duration took = {};
   std::uint64_t entries = 0;  // The number of lines or series in the result.
@@ -39,10 +39,10 @@ struct answer_cost {
 
 // Builds the response for `query` and `query_range`. `result` holds the first members of "data",
 // which are "resultType":"...","result":[...].
-std::string result_answer(std::string_view result, const answer_cost& cost,
+std::string result_answer(std::string_view result, const response_cost& cost,
                           const std::vector<std::string>& warnings);
 // Builds the response for /api/prom/query, where `result` is "streams":[...].
-std::string legacy_answer(std::string_view result, const answer_cost& cost,
+std::string legacy_answer(std::string_view result, const response_cost& cost,
                           const std::vector<std::string>& warnings);
 
 }  // namespace oklog::api::loki

@@ -18,21 +18,21 @@ namespace oklog::api::loki {
 
 // Builds the JSON response. It is called on the thread pool.
 template <class Found>
-using answer_maker =
+using response_builder =
     std::function<std::string(const Found& found, const std::vector<std::string>& warnings)>;
 
-struct streams_question {
+struct streams_request {
   asker by;
   query asked;
   std::vector<logql::pipeline> selectors;  // A stream must match at least one.
   histogram_axis axis;
-  answer_maker<logql::stream_list> answer;
+  response_builder<logql::stream_list> answer;
 };
 
-struct fields_question {
-  log_question lines;            // Selects the lines whose fields are summarized.
+struct fields_request {
+  log_query_request lines;       // Selects the lines whose fields are summarized.
   logql::field_summary summary;  // Initially empty.
-  answer_maker<logql::field_summary> answer;
+  response_builder<logql::field_summary> answer;
 };
 
 struct patterns_over_time {
@@ -45,14 +45,14 @@ struct level_query {
   query asked;
 };
 
-struct patterns_question {
+struct patterns_request {
   asker by;
   engine_query lines;
   // These narrow `lines` to each level, with the most severe first. REQUIRES: `lines` is exact.
   std::vector<level_query> of_levels;
   logql::pipeline selector;  // Its only label is detected_level.
   duration step;
-  answer_maker<patterns_over_time> answer;
+  response_builder<patterns_over_time> answer;
 };
 
 // Returns time buckets that cover the query's range and begin at multiples of their width.
@@ -63,11 +63,10 @@ histogram_axis axis_in_steps(const query& q, std::uint64_t width_ms);
 class browse_service {
  public:
   virtual ~browse_service() = default;
-  virtual env::awaitable<result<>> answer_streams(const streams_question& q,
+  virtual env::awaitable<result<>> answer_streams(const streams_request& q,
                                                   http::responder& out) = 0;
-  virtual env::awaitable<result<>> answer_fields(const fields_question& q,
-                                                 http::responder& out) = 0;
-  virtual env::awaitable<result<>> answer_patterns(const patterns_question& q,
+  virtual env::awaitable<result<>> answer_fields(const fields_request& q, http::responder& out) = 0;
+  virtual env::awaitable<result<>> answer_patterns(const patterns_request& q,
                                                    http::responder& out) = 0;
 };
 

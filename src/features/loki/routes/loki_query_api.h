@@ -15,7 +15,7 @@ namespace oklog::api::loki {
 
 inline constexpr std::size_t lines_max = 5000;  // The maximum number of lines in a result.
 
-struct log_question {
+struct log_query_request {
   asker by = {};
   logql::log_query lines = {};
   time_range range = {};
@@ -25,12 +25,12 @@ struct log_question {
   logql::line_encoding encoding = logql::line_encoding::flat;
 };
 
-struct tail_question {
-  log_question history;  // Selects stored lines, newest first.
+struct tail_request {
+  log_query_request history;  // Selects stored lines, newest first.
   duration delay = {};   // How long new lines are buffered so that they can be sorted.
 };
 
-struct metric_question {
+struct metric_request {
   asker by;
   logql::metric expression;
   logql::evaluation_times times;  // For a range query, these are multiples of the step.
@@ -41,17 +41,17 @@ struct metric_question {
 class log_service {
  public:
   virtual ~log_service() = default;
-  virtual env::awaitable<result<>> answer_logs(const log_question& q, http::responder& out) = 0;
+  virtual env::awaitable<result<>> answer_logs(const log_query_request& q,
+                                               http::responder& out) = 0;
   // `upgrade` must be a valid WebSocket upgrade request.
-  virtual env::awaitable<result<>> tail(const tail_question& q, const http::request& upgrade,
+  virtual env::awaitable<result<>> tail(const tail_request& q, const http::request& upgrade,
                                         http::responder& out) = 0;
 };
 
 class metric_service {
  public:
   virtual ~metric_service() = default;
-  virtual env::awaitable<result<>> answer_metric(const metric_question& q,
-                                                 http::responder& out) = 0;
+  virtual env::awaitable<result<>> answer_metric(const metric_request& q, http::responder& out) = 0;
 };
 
 // The services and `clock` must outlive the router.

@@ -54,8 +54,8 @@ result<logql::expression> read_expression(const request& r, api_version version)
   return parsed;
 }
 
-result<log_question> make_log_question(const request& r, api_version version,
-                                       logql::expression parsed, const time_range& range) {
+result<log_query_request> make_log_question(const request& r, api_version version,
+                                            logql::expression parsed, const time_range& range) {
   auto* const lines = std::get_if<logql::log_query>(&parsed);
   if (lines == nullptr) {
     return bad_request(
@@ -63,12 +63,12 @@ result<log_question> make_log_question(const request& r, api_version version,
   }
   TRY_LET(const paging page, read_paging(r));
   if (page.limit > lines_max) return too_many_lines(page.limit);
-  return log_question{.by = r.by(),
-                      .lines = std::move(*lines),
-                      .range = range,
-                      .limit = page.limit,
-                      .forward = page.forward,
-                      .encoding = encoding_for(r, version)};
+  return log_query_request{.by = r.by(),
+                           .lines = std::move(*lines),
+                           .range = range,
+                           .limit = page.limit,
+                           .forward = page.forward,
+                           .encoding = encoding_for(r, version)};
 }
 
 // Rounds the start down and the end up, so that the results for adjacent ranges line up.
@@ -93,10 +93,10 @@ env::awaitable<result<>> handle_range_query(log_service& logs, metric_service& m
   auto* const metric = std::get_if<logql::metric>(&parsed);
   if (metric != nullptr && version == api_version::current) {
     CO_TRY_LET(const logql::evaluation_times times, times_of_steps(range, step));
-    const metric_question q{r.by(), std::move(*metric), times};
+    const metric_request q{r.by(), std::move(*metric), times};
     co_return co_await metrics.answer_metric(q, out);
   }
-  CO_TRY_LET(log_question q, make_log_question(r, version, std::move(parsed), range));
+  CO_TRY_LET(log_query_request q, make_log_question(r, version, std::move(parsed), range));
   q.interval = interval;
   co_return co_await logs.answer_logs(q, out);
 }
@@ -114,11 +114,11 @@ env::awaitable<result<>> handle_instant_query(metric_service& metrics, const req
   }
   const std::int64_t ms = unix_ms(time);
   const auto fraction_ns = static_cast<std::uint32_t>((time - from_unix_ms(ms)).count());
-  const metric_question q{r.by(), std::move(*metric), {ms, ms, 0, fraction_ns}};
+  const metric_request q{r.by(), std::move(*metric), {ms, ms, 0, fraction_ns}};
   co_return co_await metrics.answer_metric(q, out);
 }
 
-result<tail_question> read_tail_question(const request& r, api_version version) {
+result<tail_request> read_tail_question(const request& r, api_version version) {
   TRY_LET(const std::int64_t delay, r.integer("delay_for", 0));
   if (delay < 0 || delay > tail_delay_seconds_max) {
     return bad_request("delay_for must be from 0 to " + std::to_string(tail_delay_seconds_max));
@@ -127,15 +127,15 @@ result<tail_question> read_tail_question(const request& r, api_version version) 
   // Include stored lines with future timestamps, because the live stream will not deliver them.
   const wall_time end = r.by().now + std::chrono::milliseconds(dated_ahead_max_ms);
   TRY_LET(logql::expression parsed, read_expression(r, version));
-  TRY_LET(log_question history,
+  TRY_LET(log_query_request history,
           make_log_question(r, version, std::move(parsed), {start, std::max(start, end)}));
   history.forward = false;
-  return tail_question{std::move(history), std::chrono::seconds(delay)};
+  return tail_request{std::move(history), std::chrono::seconds(delay)};
 }
 
 env::awaitable<result<>> handle_tail(log_service& logs, api_version version, const request& r,
                                      http::responder& out) {
-  CO_TRY_LET(const tail_question q, read_tail_question(r, version));
+  CO_TRY_LET(const tail_request q, read_tail_question(r, version));
   CO_TRY(http::websocket::check(r.raw(), out));
   co_return co_await logs.tail(q, r.raw(), out);
 }

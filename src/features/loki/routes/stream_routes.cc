@@ -27,11 +27,11 @@ constexpr std::string_view shard_label = "__stream_shard__";
 enum class range_end : std::uint8_t { excluded, included };
 
 // Builds a query that treats the whole range as a single time bucket.
-result<streams_question> ask_about_streams(const request& r, const selector_list& any_of,
-                                           range_end end = range_end::included) {
+result<streams_request> ask_about_streams(const request& r, const selector_list& any_of,
+                                          range_end end = range_end::included) {
   TRY_LET(time_range range, r.range());
   if (end == range_end::included && range.end < wall_time::max()) range.end += duration(1);
-  streams_question q;
+  streams_request q;
   q.by = r.by();
   q.selectors.reserve(any_of.size());
   for (const auto& selector : any_of) {
@@ -45,8 +45,8 @@ result<streams_question> ask_about_streams(const request& r, const selector_list
   return q;
 }
 
-result<streams_question> ask_about_query(const request& r, select_all all,
-                                         range_end end = range_end::included) {
+result<streams_request> ask_about_query(const request& r, select_all all,
+                                        range_end end = range_end::included) {
   TRY_LET(auto selector, read_selector(r, all));
   return ask_about_streams(r, selector_list(1, selector), end);
 }
@@ -58,17 +58,17 @@ std::string text_list_answer(const std::vector<std::string_view>& texts,
   return object_answer(std::move(j), warnings);
 }
 
-result<streams_question> read_label_names(const request& r) {
-  TRY_LET(streams_question q, ask_about_query(r, select_all::also_by_nothing));
+result<streams_request> read_label_names(const request& r) {
+  TRY_LET(streams_request q, ask_about_query(r, select_all::also_by_nothing));
   q.answer = [](const logql::stream_list& streams, const warning_list& warnings) {
     return text_list_answer(streams.label_names(), warnings);
   };
   return q;
 }
 
-result<streams_question> read_label_values(std::string_view prefix, const request& r) {
+result<streams_request> read_label_values(std::string_view prefix, const request& r) {
   TRY_LET(const std::string name, name_in_path(r, prefix));
-  TRY_LET(streams_question q, ask_about_query(r, select_all::also_by_nothing));
+  TRY_LET(streams_request q, ask_about_query(r, select_all::also_by_nothing));
   if (name == shard_label) q.selectors.clear();
   q.answer = [name = logql::clean_name(name)](const logql::stream_list& streams,
                                               const warning_list& warnings) {
@@ -102,15 +102,15 @@ std::string series_answer(const logql::stream_list& streams, const warning_list&
   return object_answer(std::move(j), warnings);
 }
 
-result<streams_question> read_series(const request& r) {
+result<streams_request> read_series(const request& r) {
   TRY_LET(const selector_list selectors, read_series_selectors(r));
-  TRY_LET(streams_question q, ask_about_streams(r, selectors));
+  TRY_LET(streams_request q, ask_about_streams(r, selectors));
   q.answer = series_answer;
   return q;
 }
 
-result<streams_question> read_index_stats(const request& r) {
-  TRY_LET(streams_question q, ask_about_query(r, select_all::refused, range_end::excluded));
+result<streams_request> read_index_stats(const request& r) {
+  TRY_LET(streams_request q, ask_about_query(r, select_all::refused, range_end::excluded));
   q.answer = [](const logql::stream_list& streams, const warning_list& warnings) {
     const line_cost total = streams.total();
     ordered_json j;
@@ -123,8 +123,8 @@ result<streams_question> read_index_stats(const request& r) {
   return q;
 }
 
-result<streams_question> read_detected_labels(const request& r) {
-  TRY_LET(streams_question q, ask_about_query(r, select_all::also_by_nothing));
+result<streams_request> read_detected_labels(const request& r) {
+  TRY_LET(streams_request q, ask_about_query(r, select_all::also_by_nothing));
   q.answer = [](const logql::stream_list& streams, const warning_list& warnings) {
     ordered_json j = ordered_json::object();
     for (const logql::label_cardinality& l : streams.detected_labels()) {
@@ -135,8 +135,8 @@ result<streams_question> read_detected_labels(const request& r) {
   return q;
 }
 
-result<logql::volume_question> read_volume_grouping(const request& r) {
-  logql::volume_question volumes;
+result<logql::volume_request> read_volume_grouping(const request& r) {
+  logql::volume_request volumes;
   TRY_LET(volumes.selector, read_selector(r, select_all::by_braces));
   for (const std::string_view name : split(r.text("targetLabels"), ',')) {
     if (!trim(name).empty()) volumes.targets.push_back(logql::clean_name(trim(name)));
@@ -153,9 +153,9 @@ result<logql::volume_question> read_volume_grouping(const request& r) {
   return volumes;
 }
 
-result<streams_question> read_volumes(bool over_time, const request& r) {
-  TRY_LET(logql::volume_question volumes, read_volume_grouping(r));
-  TRY_LET(streams_question q,
+result<streams_request> read_volumes(bool over_time, const request& r) {
+  TRY_LET(logql::volume_request volumes, read_volume_grouping(r));
+  TRY_LET(streams_request q,
           ask_about_streams(r, selector_list(1, volumes.selector), range_end::excluded));
   TRY_LET(const time_range range, r.range());
   if (over_time) {
@@ -179,11 +179,11 @@ result<streams_question> read_volumes(bool over_time, const request& r) {
   return q;
 }
 
-using streams_reader = std::function<result<streams_question>(const request&)>;
+using streams_reader = std::function<result<streams_request>(const request&)>;
 
 env::awaitable<result<>> handle_streams(browse_service& service, const streams_reader& read,
                                         const request& r, http::responder& out) {
-  CO_TRY_LET(const streams_question q, read(r));
+  CO_TRY_LET(const streams_request q, read(r));
   co_return co_await service.answer_streams(q, out);
 }
 

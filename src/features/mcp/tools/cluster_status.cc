@@ -50,7 +50,7 @@ std::string member_row(const json& member) {
 }
 
 // Adds each warning only once, because nodes often report the same problem. Returns their number.
-std::size_t add_warning_rows(const json& status, tool_answer& out) {
+std::size_t add_warning_rows(const json& status, tool_response& out) {
   if (const json& verdict = member_in(status, "verdict"); verdict.is_object()) {
     const std::vector<std::string> all = texts_in(verdict, "problems");
     for (const auto& text : all) out.add_row("warning: " + shortened(text, warning_bytes_max).text);
@@ -92,7 +92,8 @@ std::string members_summary(const json& members) {
   return text + ".";
 }
 
-result<> tell_status(const tool_call& call, const http::held_response& response, tool_answer& out) {
+result<> tell_status(const tool_call& call, const http::held_response& response,
+                     tool_response& out) {
   TRY_LET(const found_object found, read_object(response, ""));
   const json& status = found.object;
   if (const json& answers = member_in(status, "answers"); answers.is_object()) {

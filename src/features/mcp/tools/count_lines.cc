@@ -61,7 +61,7 @@ std::string results_cell(const json& row) {
   return cell;
 }
 
-void add_step_rows(const json& counts, tool_answer& out) {
+void add_step_rows(const json& counts, tool_response& out) {
   std::map<std::uint64_t, std::string> steps;
   for (const json& row : list_in(counts, "rows")) {
     std::string& cells = steps[count_in(row, "from_ms")];
@@ -86,7 +86,7 @@ std::string counts_summary(const tool_call& call, const json& counts) {
   return text + ".";
 }
 
-void note_unused_values(const json& counts, tool_answer& out) {
+void note_unused_values(const json& counts, tool_response& out) {
   if (const std::uint64_t lines = count_in(counts, "lines_in_part"); lines > 0) {
     out.note("Lines with an array that could not be counted exactly: " + std::to_string(lines) +
              ".");
@@ -104,7 +104,7 @@ void note_unused_values(const json& counts, tool_answer& out) {
   }
 }
 
-void note_missing_group(const tool_call& call, const json& counts, tool_answer& out) {
+void note_missing_group(const tool_call& call, const json& counts, tool_response& out) {
   const auto lacks_field = [](const json& row) { return flag_in(row, "none"); };
   const json& rows = list_in(counts, "rows");
   if (rows.empty() || !std::all_of(rows.begin(), rows.end(), lacks_field)) return;
@@ -146,7 +146,7 @@ std::optional<std::uint64_t> start_of_rise(const json& counts) {
   return found;
 }
 
-void suggest_after_steps(const tool_call& call, const json& counts, tool_answer& out) {
+void suggest_after_steps(const tool_call& call, const json& counts, tool_response& out) {
   const auto rise_ms = start_of_rise(counts);
   if (!rise_ms) {
     out.suggest("Group the matches by pattern", "find_patterns", call.lines.as_arguments());
@@ -165,7 +165,7 @@ void suggest_after_steps(const tool_call& call, const json& counts, tool_answer&
               since.as_arguments({{"order", "oldest"}}));
 }
 
-void suggest_after_counts(const tool_call& call, const json& counts, tool_answer& out) {
+void suggest_after_counts(const tool_call& call, const json& counts, tool_response& out) {
   if (!call.given.has("every")) {
     ordered_json same{{"every", step_for(call.lines)}};
     for (const char* name : {"calc", "by", "extract"}) {
@@ -182,7 +182,8 @@ void suggest_after_counts(const tool_call& call, const json& counts, tool_answer
   }
 }
 
-result<> tell_counts(const tool_call& call, const http::held_response& response, tool_answer& out) {
+result<> tell_counts(const tool_call& call, const http::held_response& response,
+                     tool_response& out) {
   TRY_LET(const found_object found, read_object(response, "coverage"));
   const json& counts = found.object;
   out.set_coverage(found.covered);

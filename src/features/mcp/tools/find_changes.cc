@@ -24,7 +24,7 @@ std::string arguments_to_show(const selection& lines, const json& show) {
 }
 
 void add_finding_rows(std::size_t rank, const json& finding, const selection& lines,
-                      tool_answer& out) {
+                      tool_response& out) {
   out.add_row(std::to_string(rank) + " " + changes::finding_headline(finding, format_rfc3339));
   for (const changes::detail_row& row : changes::finding_details(finding, format_rfc3339)) {
     out.add_row("  " + row.label + ": " + row.text);
@@ -32,7 +32,7 @@ void add_finding_rows(std::size_t rank, const json& finding, const selection& li
   out.add_row("  its lines: " + arguments_to_show(lines, member_in(finding, "show")));
 }
 
-void suggest_before_finding(const tool_call& call, const json& finding, tool_answer& out) {
+void suggest_before_finding(const tool_call& call, const json& finding, tool_response& out) {
   constexpr std::uint64_t shortly_ms = 300'000;
   const auto since = parse_to(text_in(finding, "since"), call.now);
   if (!since) return;
@@ -43,7 +43,7 @@ void suggest_before_finding(const tool_call& call, const json& finding, tool_ans
 }
 
 result<> tell_what_changed(const tool_call& call, const http::held_response& response,
-                           tool_answer& out) {
+                           tool_response& out) {
   TRY_LET(const found_object found, read_object(response, ""));
   TRY_LET(const coverage covered, read_coverage(found.object));
   out.set_coverage(covered);

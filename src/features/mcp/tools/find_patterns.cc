@@ -28,7 +28,7 @@ result<http::target> ask_for_patterns(const tool_call& call) {
   return asked;
 }
 
-bool add_pattern_rows(const json& p, tool_answer& out) {
+bool add_pattern_rows(const json& p, tool_response& out) {
   std::string facts =
       "_pattern=" + text_in(p, "id") + " lines=" + std::to_string(count_in(p, "lines"));
   for (const char* name : {"level", "first", "last", "first_id", "last_id"}) {
@@ -47,7 +47,7 @@ bool add_pattern_rows(const json& p, tool_answer& out) {
           out.add_row("  last line: " + shortened(example, pattern_bytes_max).text));
 }
 
-void note_certainty(const json& novelty, tool_answer& out) {
+void note_certainty(const json& novelty, tool_response& out) {
   if (flag_in(novelty, "certain")) {
     out.note(
         "These patterns are definitely new, because no earlier matching line in storage has any of "
@@ -70,7 +70,7 @@ const json& most_severe(const json& patterns) {
   });
 }
 
-void suggest_after_patterns(const selection& lines, const json& pattern, tool_answer& out) {
+void suggest_after_patterns(const selection& lines, const json& pattern, tool_response& out) {
   const selection its_lines = lines.with_term("_pattern=" + text_in(pattern, "id"));
   out.suggest("Show the context of the first line of the most severe pattern", "show_context",
               {{"id", text_in(pattern, "first_id")}});
@@ -80,7 +80,7 @@ void suggest_after_patterns(const selection& lines, const json& pattern, tool_an
 }
 
 result<> tell_patterns(const tool_call& call, const http::held_response& response,
-                       tool_answer& out) {
+                       tool_response& out) {
   TRY_LET(const found_object found, read_object(response, "answer"));
   out.set_coverage(found.covered);
   const json& patterns = list_in(found.object, "patterns");

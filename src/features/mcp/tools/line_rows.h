@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "features/mcp/tools/responses.h"
-#include "features/mcp/tools/tool_answer.h"
+#include "features/mcp/tools/tool_response.h"
 
 namespace oklog::mcp {
 
@@ -16,7 +16,7 @@ inline constexpr std::size_t line_bytes_in_focus = 6000;
 
 class line_rows {
  public:
-  explicit line_rows(tool_answer& out) : out_(out) {}
+  explicit line_rows(tool_response& out) : out_(out) {}
 
   // Returns false if the line does not fit in the result.
   bool add(const found_line& line, std::size_t bytes_max, std::string_view prefix = "");
@@ -24,7 +24,7 @@ class line_rows {
   void finish();
 
  private:
-  tool_answer& out_;
+  tool_response& out_;
   std::vector<std::string> sources_;
   std::size_t cut_ = 0;
 };

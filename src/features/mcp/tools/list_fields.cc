@@ -31,7 +31,7 @@ std::string field_row(const json& field) {
   return row;
 }
 
-void tell_field_names(const tool_call& call, const json& sample, tool_answer& out) {
+void tell_field_names(const tool_call& call, const json& sample, tool_response& out) {
   const json& fields = list_in(sample, "fields");
   const std::size_t wanted = std::min<std::size_t>(call.given.number("limit"), fields.size());
   std::size_t shown = 0;
@@ -46,7 +46,7 @@ void tell_field_names(const tool_call& call, const json& sample, tool_answer& ou
               call.lines.as_arguments({{"by", "level"}, {"every", step_for(call.lines)}}));
 }
 
-void tell_field_values(const tool_call& call, const json& counts, tool_answer& out) {
+void tell_field_values(const tool_call& call, const json& counts, tool_response& out) {
   const std::string field = call.given.text("field");
   const json& values = list_in(counts, "values");
   out.set_summary("Values of " + quoted_value(field) + " in all " +
@@ -68,7 +68,8 @@ void tell_field_values(const tool_call& call, const json& counts, tool_answer& o
               call.lines.as_arguments({{"by", field}, {"every", step_for(call.lines)}}));
 }
 
-result<> tell_fields(const tool_call& call, const http::held_response& response, tool_answer& out) {
+result<> tell_fields(const tool_call& call, const http::held_response& response,
+                     tool_response& out) {
   TRY_LET(const found_object found, read_object(response, "coverage"));
   out.set_coverage(found.covered);
   if (list_in(found.object, "fields").empty() && count_in(found.object, "total") == 0) {

@@ -42,9 +42,9 @@ result<> check_understood(const http::target& asked, const http::response_head& 
   return {};
 }
 
-result<tool_answer> word_answer(const tool& t, const tool_call& call,
-                                const http::held_response& response) {
-  tool_answer answer;
+result<tool_response> word_answer(const tool& t, const tool_call& call,
+                                  const http::held_response& response) {
+  tool_response answer;
   TRY(t.tell(call, response, answer));
   if (answer.is_partial() && t.name != "cluster_status") {
     answer.suggest("Find out why the result is incomplete", "cluster_status",
@@ -55,7 +55,7 @@ result<tool_answer> word_answer(const tool& t, const tool_call& call,
 
 // The reasons quote untrusted names and values from logs, so they are added as data rows.
 env::awaitable<void> add_why_no_match(env::environment env, const tool_call& call, node_link& node,
-                                      tool_answer& out) {
+                                      tool_response& out) {
   std::vector<http::parameter> asked = call.lines.without_search().as_parameters();
   for (const char* name : {"search", "extract"}) {
     if (call.given.has(name)) asked.push_back({name, call.given.text(name)});
@@ -97,7 +97,7 @@ env::awaitable<result<std::string>> run_tool(env::environment env, const tool& t
   CO_TRY(check_status(*response));
   CO_TRY(check_understood(asked, response->head));
   const auto word = [&] { return word_answer(t, call, *response); };
-  CO_TRY_LET(tool_answer answer, co_await env::offload(env.loop, word));
+  CO_TRY_LET(tool_response answer, co_await env::offload(env.loop, word));
   // With new_since, skip the hint, because only the node knows which range was searched.
   if (answer.is_no_match() && call.given.has("search") && !call.given.has("new_since")) {
     co_await add_why_no_match(env, call, node, answer);

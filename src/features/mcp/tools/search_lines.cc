@@ -31,7 +31,7 @@ result<http::target> ask_for_lines(const tool_call& call) {
   return asked;
 }
 
-void suggest_next_page(const tool_call& call, const ulid& next, tool_answer& out) {
+void suggest_next_page(const tool_call& call, const ulid& next, tool_response& out) {
   const selection rest =
       wants_newest(call) ? call.lines.ending_at(next) : call.lines.starting_at(next);
   out.suggest("Show the next lines", "search_lines",
@@ -41,7 +41,8 @@ void suggest_next_page(const tool_call& call, const ulid& next, tool_answer& out
   suggest_count_over_time("Count the matches over time", call.lines, out);
 }
 
-result<> tell_lines(const tool_call& call, const http::held_response& response, tool_answer& out) {
+result<> tell_lines(const tool_call& call, const http::held_response& response,
+                    tool_response& out) {
   TRY_LET(const found_lines found, read_lines(response));
   out.set_coverage(found.covered);
   for (const std::string& note : sort_notes(found.sorted)) {

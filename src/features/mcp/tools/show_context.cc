@@ -32,7 +32,8 @@ result<http::target> ask_for_context(const tool_call& call) {
                        {"summary", "1"}}};
 }
 
-void suggest_around(const tool_call& call, const std::vector<found_line>& lines, tool_answer& out) {
+void suggest_around(const tool_call& call, const std::vector<found_line>& lines,
+                    tool_response& out) {
   const auto context = [&](const found_line& line, std::uint64_t before, std::uint64_t after) {
     return ordered_json{{"id", format(line.id)},
                         {"before", before},
@@ -50,7 +51,7 @@ void suggest_around(const tool_call& call, const std::vector<found_line>& lines,
 }
 
 result<> tell_context(const tool_call& call, const http::held_response& response,
-                      tool_answer& out) {
+                      tool_response& out) {
   TRY_LET(const found_lines found, read_lines(response));
   out.set_coverage(found.covered);
   if (response.truncated) {

@@ -26,19 +26,19 @@ std::string step_for(const selection& lines) {
   return std::to_string(least_ms / whole_day_ms + 1) + "d";
 }
 
-void suggest_count_over_time(std::string_view purpose, const selection& lines, tool_answer& out) {
+void suggest_count_over_time(std::string_view purpose, const selection& lines, tool_response& out) {
   out.suggest(purpose, "count_lines", lines.as_arguments({{"every", step_for(lines)}}));
 }
 
 void suggest_lines_with(const selection& lines, std::string_view field, std::string_view value,
-                        tool_answer& out) {
+                        tool_response& out) {
   if (!is_plain_word(field) || !is_plain_word(value)) return;
   const std::string term = std::string(field).append("=").append(value);
   out.suggest("Show lines with the first value", "search_lines",
               lines.with_term(term).as_arguments());
 }
 
-void suggest_wider_search(const selection& lines, tool_answer& out) {
+void suggest_wider_search(const selection& lines, tool_response& out) {
   out.set_no_match();
   const std::uint64_t end_ms = lines.to().ms();
   const std::uint64_t length_ms = std::max(whole_day_ms, 7 * lines.length_ms());

@@ -7,7 +7,7 @@
 
 #include "features/mcp/tools/arguments.h"
 #include "features/mcp/tools/selection.h"
-#include "features/mcp/tools/tool_answer.h"
+#include "features/mcp/tools/tool_response.h"
 #include "oklog/http/local_request.h"
 #include "oklog/http/url.h"
 
@@ -27,7 +27,7 @@ struct tool {
   // Fails with `invalid` if an argument is not valid.
   result<http::target> (*ask)(const tool_call& call);
   // REQUIRES: the response has status 200.
-  result<> (*tell)(const tool_call& call, const http::held_response& response, tool_answer& out);
+  result<> (*tell)(const tool_call& call, const http::held_response& response, tool_response& out);
 };
 
 tool search_lines_tool();

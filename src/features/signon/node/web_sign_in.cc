@@ -118,7 +118,7 @@ void web_sign_in::report(const sign_in_failure& failure) {
 }
 
 void web_sign_in::audit(const char* event, const web_session& session, const http::request& r) {
-  const std::string method(access::name(access::proof_kind::sign_on));
+  const std::string method(access::name(access::auth_method::sign_on));
   core_.auth.audit().note({event, r.path, session.name, method, core_.auth.ip_of(r), {}});
 }
 

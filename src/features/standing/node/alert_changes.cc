@@ -125,7 +125,7 @@ struct change_lookup {
   }
 
   env::awaitable<result<std::vector<std::string>>> run() const {
-    CO_TRY_LET(const query q, api::parse_question(rule.question));
+    CO_TRY_LET(const query q, api::parse_saved_query(rule.question));
     CO_TRY_LET(const auto topics, co_await topics_to_read(q));
     CO_TRY_LET(const auto services, co_await values_of("service_name"));
     url_parameters asked = scope(q, topics, services);

@@ -37,13 +37,13 @@ api::document_view alert_documents::view_for(const access::principal& who,
   if (kind == "receiver") {
     return [team](std::string_view text) { return standing::receiver_shown_to(team, text); };
   }
-  return [team, listed = standing::receivers_in(shelf())](std::string_view text) {
+  return [team, listed = standing::receivers_in(document_set())](std::string_view text) {
     return standing::alert_shown_to(team, listed, text);
   };
 }
 
 result<std::string> alert_documents::rule_to_test(const http::request& by) const {
-  TRY_LET(std::string text, standing::complete_alert(*by.who, shelf(), by.body));
+  TRY_LET(std::string text, standing::complete_alert(*by.who, document_set(), by.body));
   TRY(documents_.may_reach_machine(by, {"alert", ""}, text));
   return text;
 }
@@ -54,7 +54,7 @@ env::awaitable<void> alert_documents::end_pauses() {
   while (!cancelled) {
     const wall_time now = env_.clock.now();
     wall_time next = wall_time::max();
-    for (const auto& [name, is] : shelf().all("alert")) {
+    for (const auto& [name, is] : document_set().all("alert")) {
       next = std::min(next, standing::pause_end(is->text).value_or(next));
     }
     if (next == wall_time::max()) {
@@ -80,19 +80,19 @@ env::awaitable<result<document::edition>> alert_documents::write(const http::req
                                                                  document::title of,
                                                                  document::edition next) {
   if (!next.deleted) {
-    const document::edition* const now = shelf().find(of);
+    const document::edition* const now = document_set().find(of);
     std::string before;
     if (now != nullptr && now->at == next.before) before = now->text;
     std::string author = by.who->name;
     if (author.empty()) author = auth_.ip_of(by);
     CO_TRY_LET(next.text, standing::complete_controls(next.text, before, author, env_.clock.now()));
-    CO_TRY_LET(next.text, standing::complete_alert(*by.who, shelf(), next.text));
+    CO_TRY_LET(next.text, standing::complete_alert(*by.who, document_set(), next.text));
   }
   turn mine(team_writes_);
   if (!by.who->may(access::scope::admin)) {
     CO_TRY(co_await mine.wait());
     const access::topic_limit team = by.who->topics_for(access::scope::alert);
-    CO_TRY(standing::check_team_change(team, shelf(), of, next, rules_max_));
+    CO_TRY(standing::check_team_change(team, document_set(), of, next, rules_max_));
   }
   co_return co_await documents_.write(by, std::move(of), std::move(next));
 }

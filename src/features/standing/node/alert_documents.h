@@ -20,7 +20,7 @@ class alert_documents final : private api::document_service {
   env::awaitable<void> end_pauses();
 
  private:
-  const document::shelf& shelf() const override { return documents_.shelf(); }
+  const document::document_set& document_set() const override { return documents_.document_set(); }
   bool knows(std::string_view kind) const override { return documents_.knows(kind); }
   env::awaitable<result<document::edition>> write(const http::request& by, document::title of,
                                                   document::edition next) override;

@@ -352,7 +352,7 @@ env::awaitable<result<>> alert_feed::find_list() {
 
 env::awaitable<result<>> alert_feed::follow_once() {
   CO_TRY(co_await find_list());
-  CO_TRY_LET(query q, api::parse_question(evaluator_.rule().question, list_));
+  CO_TRY_LET(query q, api::parse_saved_query(evaluator_.rule().question, list_));
   CO_TRY(bind_formats(q, with_.lines.formats()));
   by_ = grouping_by(evaluator_.rule().by, q.extracted.formats());
   const std::int64_t from = std::max<std::int64_t>(0, evaluator_.wants_from(now()));
@@ -363,11 +363,11 @@ env::awaitable<result<>> alert_feed::follow_once() {
   }
   q.labels = by_field_ || !template_fields_.empty();
   const api::late_request late = late_request_for(evaluator_.rule());
-  const rule_source::taker taker = [&](const rule_piece& piece) { return hear(piece); };
+  const rule_source::taker taker = [&](const rule_chunk& piece) { return hear(piece); };
   co_return co_await with_.lines.follow(std::move(q), late, taker);
 }
 
-env::awaitable<result<>> alert_feed::hear(const rule_piece& piece) {
+env::awaitable<result<>> alert_feed::hear(const rule_chunk& piece) {
   heard_at_ = env_.clock.boot();
   with_.sight.note(piece);
   with_.late.add(piece.too_old);

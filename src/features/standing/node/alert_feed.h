@@ -40,7 +40,7 @@ class alert_feed final : public alert_input {
   duration behind() const;
   env::awaitable<result<>> find_list();
   env::awaitable<result<>> follow_once();
-  env::awaitable<result<>> hear(const rule_piece& piece);
+  env::awaitable<result<>> hear(const rule_chunk& piece);
   env::awaitable<void> take(const batch& records, bool stored);
   void note_coverage(const coverage& covered);
   env::awaitable<void> evaluate();

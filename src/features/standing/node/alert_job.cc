@@ -7,8 +7,8 @@
 #include "features/standing/node/alert_feed.h"
 #include "features/standing/node/alert_sender.h"
 #include "features/standing/node/calc_feed.h"
+#include "features/standing/node/new_pattern_feed.h"
 #include "features/standing/node/replacement_notifier.h"
-#include "features/standing/node/shape_feed.h"
 #include "oklog/api/saved_question.h"
 #include "oklog/document/refusals.h"
 #include "oklog/env/repeat.h"
@@ -116,7 +116,7 @@ class alert_job final : public standing_job {
   state_journal& journal_;
   alert_gauges gauges_;
   std::optional<standing::alert_evaluator> counts_;
-  std::optional<standing::shape_evaluator> shapes_;
+  std::optional<standing::new_pattern_evaluator> shapes_;
   standing::alert_source& evaluator_;  // Refers to either `counts_` or `shapes_`.
   env::event changed_;
   rule_sight sight_;
@@ -173,7 +173,7 @@ env::awaitable<void> alert_job::send_after_replaced(alert_sender& sender) {
 std::unique_ptr<alert_input> alert_job::make_feed() {
   const feed_setup with{lines_, client_,    own_api_, changed_, sight_,
                         steps_, own_lines_, late_,    who_.name};
-  if (shapes_) return std::make_unique<shape_feed>(env_, with, *shapes_);
+  if (shapes_) return std::make_unique<new_pattern_feed>(env_, with, *shapes_);
   if (evaluator_.rule().of_calc()) return std::make_unique<calc_feed>(env_, with, counts_.value());
   return std::make_unique<alert_feed>(env_, with, counts_.value(), lists_);
 }
@@ -404,8 +404,8 @@ api::standing_status alert_job::status() const {
   late_.describe(s);
   if (!feed_ && !setup_trouble_.empty()) s.state = "waiting";
   const standing::working_hours& hours = shapes_ ? shapes_->hours() : counts_.value().hours();
-  const standing::hours_stretch stretch = hours.stretch_at(unix_ms(env_.clock.now()));
-  if (!stretch.open) s.hours_begin = from_unix_ms(stretch.end);
+  const standing::hours_stretch index_interval = hours.stretch_at(unix_ms(env_.clock.now()));
+  if (!index_interval.open) s.hours_begin = from_unix_ms(index_interval.end);
   const auto is_unjudged = [](const api::alert_status& a) { return a.state == "unjudged"; };
   auto blind = sight_.unjudged();
   if (blind && std::ranges::none_of(s.alerts, is_unjudged)) s.alerts.push_back(std::move(*blind));

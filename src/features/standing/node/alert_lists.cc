@@ -6,7 +6,7 @@
 namespace oklog::node {
 namespace {
 
-std::set<std::string> lists_of_jobs(const document::shelf& documents) {
+std::set<std::string> lists_of_jobs(const document::document_set& documents) {
   std::set<std::string> names;
   for (const char* kind : {"alert", "transfer"}) {
     for (const auto& [job, is] : documents.all(kind)) {
@@ -39,14 +39,14 @@ document_keeper::check with_list_check(document_keeper::check check, const list_
 
 env::awaitable<void> keep_alert_lists(env::scheduler& loop, document_keeper& documents,
                                       list_shelf& lists) {
-  lists.set_alert_lists(lists_of_jobs(documents.shelf()));
+  lists.set_alert_lists(lists_of_jobs(documents.document_set()));
   env::task_group upkeep(loop);
   upkeep.spawn(lists.run());
   while (true) {
     co_await documents.changed().wait();
     const bool stopped = co_await env::is_cancelled();
     if (stopped) break;
-    lists.set_alert_lists(lists_of_jobs(documents.shelf()));
+    lists.set_alert_lists(lists_of_jobs(documents.document_set()));
   }
   upkeep.stop();
   co_await upkeep.join();

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "features/standing/alert_rule.h"
+#include "features/standing/new_pattern_evaluator.h"
 #include "features/standing/only_topic.h"
-#include "features/standing/shape_evaluator.h"
 #include "oklog/base/hash.h"
 #include "oklog/env/task_group.h"
 #include "oklog/loss/report.h"
@@ -21,10 +21,10 @@ constexpr unsigned refusals_in_a_row = 3;
 constexpr duration repeat_every = std::chrono::minutes(1);
 
 // Returns a time range around the start of the alert, extended to include the quoted lines.
-standing::time_span linked_range(const standing::alert_rule& rule,
-                                 const standing::alert_record& record) {
+standing::time_range_ms linked_range(const standing::alert_rule& rule,
+                                     const standing::alert_record& record) {
   const auto over = std::chrono::duration_cast<std::chrono::milliseconds>(rule.over).count();
-  standing::time_span range{record.since - over, record.since + over};
+  standing::time_range_ms range{record.since - over, record.since + over};
   if (rule.of_shapes() && !record.held.empty()) range = record.held.last();
   for (const ulid& id : record.line_ids) {
     if (id == ulid()) continue;
@@ -70,7 +70,7 @@ output::notice notice_of(const alert_identity& who, const standing::alert_rule& 
   n.since = from_unix_ms(fires ? record.since : std::min(record.since, record.resolved));
   n.until = from_unix_ms(record.resolved);
   if (n.problem.empty()) {
-    const standing::time_span shown = linked_range(rule, record);
+    const standing::time_range_ms shown = linked_range(rule, record);
     n.link = listed ? standing::page_link(who.page(), rule, seen, shown.begin, shown.end)
                     : standing::page_link(who.page(), rule, n.value, shown.begin, shown.end);
   }

@@ -53,16 +53,16 @@ env::awaitable<void> calc_feed::follow() {
 }
 
 env::awaitable<result<>> calc_feed::follow_once() {
-  CO_TRY_LET(query q, api::parse_question(evaluator_.rule().question));
+  CO_TRY_LET(query q, api::parse_saved_query(evaluator_.rule().question));
   q.from = ulid::lowest(static_cast<std::uint64_t>(unix_ms(env_.clock.now())));
   q.from_given = false;
   api::late_request late = late_request_for(evaluator_.rule());
   late.age_min = calc_edge_age(evaluator_.rule());
-  const rule_source::taker taker = [this](const rule_piece& piece) { return hear(piece); };
+  const rule_source::taker taker = [this](const rule_chunk& piece) { return hear(piece); };
   co_return co_await with_.lines.follow(std::move(q), late, taker);
 }
 
-env::awaitable<result<>> calc_feed::hear(const rule_piece& piece) {
+env::awaitable<result<>> calc_feed::hear(const rule_chunk& piece) {
   api::late_tally too_old = piece.too_old;
   if (piece.records) {
     const standing::alert_rule& rule = evaluator_.rule();
@@ -95,8 +95,9 @@ env::awaitable<void> calc_feed::evaluate() {
     const duration longest = judged_ ? calc_pause_max : calc_retry_max;
     duration pause = std::min(rule.over / calcs_in_window, longest);
     const wall_time now = env_.clock.now();
-    const standing::hours_stretch stretch = evaluator_.hours().stretch_at(unix_ms(now));
-    if (!stretch.open) pause = std::min<duration>(pause, from_unix_ms(stretch.end) - now);
+    const standing::hours_stretch index_interval = evaluator_.hours().stretch_at(unix_ms(now));
+    if (!index_interval.open)
+      pause = std::min<duration>(pause, from_unix_ms(index_interval.end) - now);
     ask_at_ = env_.clock.boot() + pause;
   }
   if (judged_) with_.sight.note_nothing_missed();

@@ -26,7 +26,7 @@ class calc_feed final : public alert_input {
  private:
   env::awaitable<void> evaluate();
   env::awaitable<result<>> follow_once();
-  env::awaitable<result<>> hear(const rule_piece& piece);
+  env::awaitable<result<>> hear(const rule_chunk& piece);
   env::awaitable<result<>> judge_windows();
   env::awaitable<result<>> judge_window(wall_time end);
 

@@ -22,9 +22,9 @@
 namespace oklog::node {
 
 // Tracks the other cluster's ingesters, including those that are discovered after connecting.
-class peer_places {
+class peer_endpoints {
  public:
-  peer_places(env::environment env, std::vector<env::address> named, session::promise ack);
+  peer_endpoints(env::environment env, std::vector<env::address> named, session::promise ack);
 
   // Opens a session with the first ingester that accepts, trying failed and busy ingesters last.
   // Returns the error of the last attempt, which is `invalid` if retrying will not help.
@@ -102,13 +102,13 @@ constexpr std::size_t sessions_at_once = 8;        // The limit for one batch.
 constexpr std::size_t idle_sessions_max = 8;
 constexpr int failed_rounds_max = 3;
 
-struct cluster_place {
+struct cluster_endpoint {
   std::vector<env::address> named;
   session::promise ack = session::promise::durable;
 };
 
-result<cluster_place> place_of(const std::string& address, const output::settings& how) {
-  cluster_place to;
+result<cluster_endpoint> place_of(const std::string& address, const output::settings& how) {
+  cluster_endpoint to;
   const std::string scheme = address.substr(0, 6);
   for (const std::string_view host : split(std::string_view(address).substr(scheme.size()), ',')) {
     TRY_LET(env::address one, env::parse_address(scheme + std::string(host), durable_port));
@@ -140,7 +140,7 @@ class cluster_batch {
  public:
   using idle_list = std::vector<std::unique_ptr<peer_session>>;
 
-  cluster_batch(env::environment env, peer_places& places, idle_list& idle)
+  cluster_batch(env::environment env, peer_endpoints& places, idle_list& idle)
       : env_(env), places_(places), idle_(idle) {}
 
   env::awaitable<result<std::vector<refused_record>>> deliver(const batch& records, bool again);
@@ -163,7 +163,7 @@ class cluster_batch {
   void refuse_one(const peer_delivery& what);
 
   env::environment env_;
-  peer_places& places_;
+  peer_endpoints& places_;
   idle_list& idle_;
   std::list<peer_delivery> left_;
   std::list<group> groups_;
@@ -314,7 +314,7 @@ void cluster_batch::refuse_one(const peer_delivery& what) {
 
 class cluster_output final : public output::output {
  public:
-  cluster_output(env::environment env, const cluster_place& to,
+  cluster_output(env::environment env, const cluster_endpoint& to,
                  const ::oklog::output::settings& how)
       : self_(env, how), env_(with_self(env, self_)), places_(env_, to.named, to.ack) {}
 
@@ -344,7 +344,7 @@ class cluster_output final : public output::output {
 
   remote_cluster_caller self_;
   env::environment env_;
-  peer_places places_;
+  peer_endpoints places_;
   cluster_batch::idle_list idle_;
   bool again_ = false;  // True if part of the last batch may already have arrived.
 };
@@ -359,7 +359,7 @@ result<> check_cluster_output(const std::string& address, const output::settings
 result<std::unique_ptr<output::output>> open_cluster_output(env::environment env,
                                                             const std::string& address,
                                                             const output::settings& how) {
-  TRY_LET(const cluster_place to, place_of(address, how));
+  TRY_LET(const cluster_endpoint to, place_of(address, how));
   return std::unique_ptr<output::output>(std::make_unique<cluster_output>(env, to, how));
 }
 
@@ -439,8 +439,8 @@ constexpr duration after_failure = std::chrono::seconds(10);
 
 }  // namespace
 
-peer_places::peer_places(env::environment env, std::vector<env::address> named,
-                         session::promise ack)
+peer_endpoints::peer_endpoints(env::environment env, std::vector<env::address> named,
+                               session::promise ack)
     : env_(env),
       named_(std::move(named)),
       by_tls_(
@@ -453,7 +453,7 @@ peer_places::peer_places(env::environment env, std::vector<env::address> named,
           },
           [this](const session::welcome& update) { learn(update); }) {}
 
-void peer_places::learn(const session::welcome& host) {
+void peer_endpoints::learn(const session::welcome& host) {
   std::map<ulid, ingester_target> others;
   for (const session::peer& p : host.ingesters) {
     auto at = env::parse_address(p.address, named_.front().port);
@@ -464,7 +464,7 @@ void peer_places::learn(const session::welcome& host) {
   learned_ = std::move(others);
 }
 
-std::vector<ingester_target> peer_places::in_order() {
+std::vector<ingester_target> peer_endpoints::in_order() {
   std::vector<ingester_target> all;
   for (const env::address& at : named_) all.push_back({at, std::nullopt});
   for (const auto& [id, target] : learned_) {
@@ -481,7 +481,7 @@ std::vector<ingester_target> peer_places::in_order() {
   return all;
 }
 
-env::awaitable<result<session_ptr>> peer_places::open() {
+env::awaitable<result<session_ptr>> peer_endpoints::open() {
   error last = fail(errc::unavailable, "no ingester was found in the other cluster");
   for (const ingester_target& target : in_order()) {
     auto opening = greeter_.open(target);
@@ -504,7 +504,7 @@ env::awaitable<result<session_ptr>> peer_places::open() {
   co_return last;
 }
 
-void peer_places::avoid(const env::endpoint& place, duration pause) {
+void peer_endpoints::avoid(const env::endpoint& place, duration pause) {
   const auto name = names_.find(place);
   if (name != names_.end()) avoided_[name->second] = env_.clock.boot() + pause;
 }

@@ -19,7 +19,7 @@ env::awaitable<result<bool>> finds_earlier_line(const feed_setup& setup, query q
   for (std::string& word : longest_fixed_words(sought)) q.also.push_back(std::move(word));
   q.from_given = true;
   q.limit = examined_lines_max;
-  CO_TRY_LET(api::records_answer answer,
+  CO_TRY_LET(api::records_response answer,
              co_await api::ask_records(setup.client, setup.node, std::move(q)));
   bool found = false;
   while (!found) {
@@ -38,7 +38,7 @@ env::awaitable<result<bool>> finds_earlier_line(const feed_setup& setup, query q
 }  // namespace
 
 env::awaitable<result<bool>> was_stored_earlier(const feed_setup& setup, unseen_entry entry) {
-  CO_TRY_LET(query q, api::parse_question(entry.question));
+  CO_TRY_LET(query q, api::parse_saved_query(entry.question));
   q.from = entry.from;
   // Later matches are left to the rule itself. Otherwise, two new entries that arrive out of order
   // would hide each other.

@@ -359,7 +359,7 @@ void job_scheduler::find_wanted() {
   if (members_.hold().on) return;
   const auto& all = members_.all();
   for (const auto& [kind, make] : kinds_) {
-    for (const auto& [name, is] : documents_.shelf().all_newest(kind)) {
+    for (const auto& [name, is] : documents_.document_set().all_newest(kind)) {
       const document::title of{kind, name};
       if (is_stopped(*is) && !(has_work_left_ && has_work_left_(of, *is))) continue;
       const cluster::member* const whose = who_runs(of, *is, all);
@@ -372,7 +372,7 @@ void job_scheduler::find_wanted() {
 // No node runs a paused output, so every node reports it, and the status merges their entries.
 void job_scheduler::report_paused() {
   std::vector<loss::event> all;
-  for (const auto& [name, is] : documents_.shelf().all("transfer")) {
+  for (const auto& [name, is] : documents_.document_set().all("transfer")) {
     if (!document::is_paused(is->text)) continue;
     const std::string question = text_in(parse_json(is->text), "question");
     all.push_back({.subject = name, .topic = standing::only_topic(question)});
@@ -385,7 +385,7 @@ void job_scheduler::end_unwanted() {
   for (auto at = runs_.begin(); at != runs_.end();) {
     job_runner& run = *at->second;
     const auto wanted = wanted_.find(at->first);
-    const document::edition* const is = documents_.shelf().newest(at->first);
+    const document::edition* const is = documents_.document_set().newest(at->first);
     const bool in_force = is != nullptr && is->at == run.is().at;
     if (wanted != wanted_.end() && in_force) {
       run.keep();
@@ -503,7 +503,7 @@ bool job_scheduler::is_yielded(const document::title& of) {
 }
 
 bool job_scheduler::may_run(const cluster::member& m, const document::title& of) const {
-  const document::edition* const is = documents_.shelf().find(of);
+  const document::edition* const is = documents_.document_set().find(of);
   return is == nullptr ? can_run_jobs(m) : can_run_job(m, of, *is);
 }
 
@@ -512,7 +512,7 @@ bool job_scheduler::would_misread(const cluster::member* m, const document::titl
   if (m != nullptr &&
       cluster::keeps_up(cluster::abilities_of(m->data).reads, cluster::search_format))
     return false;
-  const document::edition* const is = documents_.shelf().find(of);
+  const document::edition* const is = documents_.document_set().find(of);
   return is != nullptr && is_misread_by_old_nodes(of, is->text);
 }
 

@@ -7,11 +7,11 @@
 
 #include "features/standing/node/journal_service.h"
 #include "features/standing/node/refused_directory.h"
-#include "node/erasures/erasure_place.h"
+#include "node/erasures/erasure_location.h"
 
 namespace oklog::node {
 
-class job_scrubber final : public erasure_place {
+class job_scrubber final : public erasure_location {
  public:
   // `erasures` and `journals` must outlive this object.
   job_scrubber(env::environment env, erasure_source& erasures, journal_service& journals,

@@ -70,10 +70,10 @@ result<std::string> journal_files::read_file(const old_file& f) {
   return std::string();
 }
 
-result<> journal_files::note(const journal_piece& piece) {
+result<> journal_files::note(const checkpoint_entry& piece) {
   known_.add(piece.id);
   if (piece.holds.empty()) return {};
-  TRY_LET(const piece_set others, piece_set::decode(piece.holds));
+  TRY_LET(const checkpoint_id_set others, checkpoint_id_set::decode(piece.holds));
   known_.merge(others);
   held_.merge(others);
   return {};
@@ -81,7 +81,7 @@ result<> journal_files::note(const journal_piece& piece) {
 
 result<> journal_files::open_file(const old_file& f) {
   TRY_LET(const std::string bytes, read_file(f));
-  piece_reader from(bytes);
+  checkpoint_reader from(bytes);
   while (const auto piece = from.next()) {
     if (!note(*piece)) ++damaged_;
   }
@@ -96,11 +96,11 @@ result<> journal_files::open_file(const old_file& f) {
   return {};
 }
 
-result<std::vector<journal_piece>> journal_files::read() {
-  std::vector<journal_piece> out;
+result<std::vector<checkpoint_entry>> journal_files::read() {
+  std::vector<checkpoint_entry> out;
   for (const old_file& f : files_) {
     TRY_LET(const std::string bytes, read_file(f));
-    piece_reader from(bytes);
+    checkpoint_reader from(bytes);
     while (const auto piece = from.next()) {
       if (!held_.has(piece->id)) out.push_back(std::move(*piece));
     }
@@ -108,11 +108,11 @@ result<std::vector<journal_piece>> journal_files::read() {
   return out;
 }
 
-result<> journal_files::append(std::vector<journal_piece> pieces) {
-  std::erase_if(pieces, [this](const journal_piece& p) { return known_.has(p.id); });
+result<> journal_files::append(std::vector<checkpoint_entry> pieces) {
+  std::erase_if(pieces, [this](const checkpoint_entry& p) { return known_.has(p.id); });
   if (pieces.empty()) return {};
   std::string all;
-  for (const journal_piece& p : pieces) {
+  for (const checkpoint_entry& p : pieces) {
     if (!p.holds.empty()) return replace_all(pieces);
     put_piece(all, p);
   }
@@ -121,7 +121,7 @@ result<> journal_files::append(std::vector<journal_piece> pieces) {
     TRY(begin_file());
   }
   TRY(write(all));
-  for (const journal_piece& p : pieces) {
+  for (const checkpoint_entry& p : pieces) {
     TRY(note(p));
   }
   return {};
@@ -157,17 +157,17 @@ result<> journal_files::write(const std::string& bytes) {
   return {};
 }
 
-result<> journal_files::replace_all(const std::vector<journal_piece>& pieces) {
-  piece_set held;
-  for (const journal_piece& p : pieces) {
+result<> journal_files::replace_all(const std::vector<checkpoint_entry>& pieces) {
+  checkpoint_id_set held;
+  for (const checkpoint_entry& p : pieces) {
     if (p.holds.empty()) continue;
-    TRY_LET(const piece_set others, piece_set::decode(p.holds));
+    TRY_LET(const checkpoint_id_set others, checkpoint_id_set::decode(p.holds));
     held.merge(others);
   }
-  TRY_LET(const std::vector<journal_piece> before, read());
+  TRY_LET(const std::vector<checkpoint_entry> before, read());
   std::string all;
   for (const auto* some : {&before, &pieces}) {
-    for (const journal_piece& p : *some) {
+    for (const checkpoint_entry& p : *some) {
       if (!held.has(p.id)) put_piece(all, p);
     }
   }
@@ -175,20 +175,20 @@ result<> journal_files::replace_all(const std::vector<journal_piece>& pieces) {
   const std::size_t old = files_.size();
   TRY(begin_file());
   TRY(write(all));
-  for (const journal_piece& p : pieces) {
+  for (const checkpoint_entry& p : pieces) {
     TRY(note(p));
   }
   remove_files(old);
   return {};
 }
 
-result<> journal_files::rewrite(const piece_filter& filter) {
+result<> journal_files::rewrite(const checkpoint_filter& filter) {
   std::string all;
-  piece_set written;  // An interrupted rewrite may have left an entry in two files.
+  checkpoint_id_set written;  // An interrupted rewrite may have left an entry in two files.
   bool needed = false;
   for (const old_file& f : files_) {
     TRY_LET(const std::string bytes, read_file(f));
-    piece_reader from(bytes);
+    checkpoint_reader from(bytes);
     while (const auto piece = from.next()) {
       needed = filter(piece->bytes) || needed;
       if (!held_.has(piece->id) && written.add(piece->id)) put_piece(all, *piece);
@@ -228,7 +228,7 @@ void journal_files::remove_files(std::size_t count) {
   if (!removed) left_ = removed.error();
 }
 
-void put_piece(std::string& to, const journal_piece& piece) {
+void put_piece(std::string& to, const checkpoint_entry& piece) {
   std::string body;
   body.reserve(piece.holds.size() + piece.bytes.size() + 32);
   put_int(body, piece.id.hi);
@@ -241,7 +241,7 @@ void put_piece(std::string& to, const journal_piece& piece) {
   to += body;
 }
 
-std::unique_ptr<journal_piece> piece_reader::next() {
+std::unique_ptr<checkpoint_entry> checkpoint_reader::next() {
   while (!rest_.empty()) {
     bytes_reader from(rest_);
     const auto size = from.take_int<std::uint32_t>();
@@ -251,7 +251,7 @@ std::unique_ptr<journal_piece> piece_reader::next() {
     const std::size_t whole = rest_.size() - from.left();
     rest_.remove_prefix(whole);
     bytes_reader in(body);
-    auto piece = std::make_unique<journal_piece>();
+    auto piece = std::make_unique<checkpoint_entry>();
     piece->id.hi = in.take_int<std::uint64_t>();
     piece->id.lo = in.take_int<std::uint64_t>();
     piece->holds = take_text(in);
@@ -270,9 +270,9 @@ std::unique_ptr<journal_piece> piece_reader::next() {
   return nullptr;
 }
 
-std::vector<journal_piece> read_pieces(std::string_view bytes) {
-  std::vector<journal_piece> out;
-  piece_reader from(bytes);
+std::vector<checkpoint_entry> read_pieces(std::string_view bytes) {
+  std::vector<checkpoint_entry> out;
+  checkpoint_reader from(bytes);
   while (const auto piece = from.next()) out.push_back(std::move(*piece));
   return out;
 }
@@ -321,7 +321,7 @@ void journal_disk::give_back(const result<>& outcome) {
   free_.notify();
 }
 
-env::awaitable<result<>> journal_disk::add(std::vector<journal_piece> pieces) {
+env::awaitable<result<>> journal_disk::add(std::vector<checkpoint_entry> pieces) {
   const auto mine = std::make_shared<waiting>();
   mine->pieces = std::move(pieces);
   queue_.push_back(mine);
@@ -337,13 +337,13 @@ env::awaitable<result<>> journal_disk::add(std::vector<journal_piece> pieces) {
 
 env::awaitable<result<>> journal_disk::write_waiting() {
   const std::deque<std::shared_ptr<waiting>> all = std::exchange(queue_, {});
-  std::vector<journal_piece> pieces;
+  std::vector<checkpoint_entry> pieces;
   for (const auto& w : all)
     std::move(w->pieces.begin(), w->pieces.end(), std::back_inserter(pieces));
-  const piece_filter filter = make_filter_();
+  const checkpoint_filter filter = make_filter_();
   const auto write = [&]() -> result<> {
     TRY(open_journal(journal_));
-    for (journal_piece& p : pieces) {
+    for (checkpoint_entry& p : pieces) {
       if (filter) (void)filter(p.bytes);
     }
     return journal_.append(std::move(pieces));
@@ -353,10 +353,10 @@ env::awaitable<result<>> journal_disk::write_waiting() {
   co_return outcome;
 }
 
-env::awaitable<result<std::vector<journal_piece>>> journal_disk::read() {
+env::awaitable<result<std::vector<checkpoint_entry>>> journal_disk::read() {
   const bool taken = co_await take();
   if (!taken) co_return journal_wait_cancelled();
-  const auto read_all = [this]() -> result<std::vector<journal_piece>> {
+  const auto read_all = [this]() -> result<std::vector<checkpoint_entry>> {
     TRY(open_journal(journal_));
     return journal_.read();
   };
@@ -377,7 +377,7 @@ env::awaitable<result<>> journal_disk::remove() {
 env::awaitable<result<>> journal_disk::rewrite() {
   const bool taken = co_await take();
   if (!taken) co_return journal_wait_cancelled();
-  const piece_filter filter = make_filter_();
+  const checkpoint_filter filter = make_filter_();
   const auto all = [&]() -> result<> {
     TRY(open_journal(journal_));
     return filter ? journal_.rewrite(filter) : result<>{};
@@ -407,9 +407,9 @@ class local_journal final : public state_journal {
       : disk_(env, directory), writer_(env.random.next() & ulid::stream_max) {}
 
   env::awaitable<result<std::vector<std::string>>> read() override {
-    CO_TRY_LET(std::vector<journal_piece> pieces, co_await disk_.read());
+    CO_TRY_LET(std::vector<checkpoint_entry> pieces, co_await disk_.read());
     std::vector<std::string> out;
-    for (journal_piece& p : pieces) {
+    for (checkpoint_entry& p : pieces) {
       if (p.holds.empty()) loose_ += p.bytes.size();
       out.push_back(std::move(p.bytes));
     }
@@ -435,7 +435,7 @@ class local_journal final : public state_journal {
 
  private:
   env::awaitable<result<>> write(std::string holds, std::string bytes) {
-    std::vector<journal_piece> one(1);
+    std::vector<checkpoint_entry> one(1);
     one[0].id = piece_id(writer_, ++last_);
     one[0].holds = std::move(holds);
     one[0].bytes = std::move(bytes);

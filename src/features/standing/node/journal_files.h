@@ -26,27 +26,27 @@ namespace oklog::node {
 // A set of journal entry IDs (state_journal.h). An entry has the same ID on every node, so
 // duplicates can be detected. An entry that replaces others lists them in `holds`. An ID consists
 // of a writer ID and a counter that starts at 1, so a set of them takes only a few bytes.
-using piece_set = standing::sent_set;
+using checkpoint_id_set = standing::sent_set;
 
 inline ulid piece_id(std::uint64_t writer, std::uint64_t number) {
   return ulid::make(0, writer, number);
 }
 
-struct journal_piece {
+struct checkpoint_entry {
   ulid id;
-  std::string holds;  // The encoded `piece_set` of entries that this one replaces, if any.
+  std::string holds;  // The encoded `checkpoint_id_set` of entries that this one replaces, if any.
   std::string bytes;
 };
 
 // Appends the entry's length, an XXH3 checksum of the rest, the ID, `holds` and the payload.
-void put_piece(std::string& to, const journal_piece& piece);
+void put_piece(std::string& to, const checkpoint_entry& piece);
 
 // Reads journal entries from `bytes`, which must outlive the reader.
-class piece_reader {
+class checkpoint_reader {
  public:
-  explicit piece_reader(std::string_view bytes) : rest_(bytes) {}
+  explicit checkpoint_reader(std::string_view bytes) : rest_(bytes) {}
   // Returns the next entry, skipping damaged ones, or null if no more entries can be read.
-  std::unique_ptr<journal_piece> next();
+  std::unique_ptr<checkpoint_entry> next();
   // Returns the number of bytes after the last valid entry.
   std::size_t torn() const { return torn_; }
   // Returns the number of unreadable entries before the last valid entry.
@@ -60,10 +60,10 @@ class piece_reader {
 };
 
 // Returns all entries in `bytes` that can be read.
-std::vector<journal_piece> read_pieces(std::string_view bytes);
+std::vector<checkpoint_entry> read_pieces(std::string_view bytes);
 
 // May modify an entry's payload, and returns true if it did. Runs in the thread pool.
-using piece_filter = std::function<bool(std::string& bytes)>;
+using checkpoint_filter = std::function<bool(std::string& bytes)>;
 
 class journal_files {
  public:
@@ -75,19 +75,19 @@ class journal_files {
   result<> open();
   bool is_open() const { return open_; }
   // Skips known entries, and returns once all others are on disk. Errors: io, no_space.
-  result<> append(std::vector<journal_piece> pieces);
+  result<> append(std::vector<checkpoint_entry> pieces);
   // Returns all entries that have not been replaced. Error: io.
-  result<std::vector<journal_piece>> read();
+  result<std::vector<checkpoint_entry>> read();
 
   // Rewrites the journal if `filter` changes an entry or part of the journal is unreadable. Entries
   // keep their IDs. On success, no file contains the old bytes. Errors: io, no_space.
-  result<> rewrite(const piece_filter& filter);
+  result<> rewrite(const checkpoint_filter& filter);
 
   // Deletes all files and closes the journal.
   result<> remove();
 
   // Returns the IDs of all entries that are stored or were replaced by a stored entry.
-  const piece_set& known() const { return known_; }
+  const checkpoint_id_set& known() const { return known_; }
   std::uint64_t bytes() const { return bytes_; }
   std::uint64_t damaged() const { return damaged_; }  // The number of lost entries.
   // Returns the error from removing obsolete files, if any. Each error is returned only once.
@@ -101,11 +101,11 @@ class journal_files {
 
   std::string path(std::uint64_t number) const;
   result<std::string> read_file(const old_file& f);
-  result<> note(const journal_piece& piece);
+  result<> note(const checkpoint_entry& piece);
   result<> open_file(const old_file& f);
   result<> write(const std::string& bytes);
   result<> begin_file();
-  result<> replace_all(const std::vector<journal_piece>& pieces);
+  result<> replace_all(const std::vector<checkpoint_entry>& pieces);
   error too_many() const;
   void remove_files(std::size_t count);
 
@@ -114,8 +114,8 @@ class journal_files {
   std::string name_;
   std::vector<old_file> files_;  // Sorted. Kept closed, because there are thousands of journals.
   bool appendable_ = false;      // If false, the next write starts a new file.
-  piece_set known_;
-  piece_set held_;  // The entries that other entries have replaced.
+  checkpoint_id_set known_;
+  checkpoint_id_set held_;  // The entries that other entries have replaced.
   std::uint64_t bytes_ = 0;
   std::uint64_t damaged_ = 0;
   std::optional<error> left_;
@@ -128,12 +128,12 @@ class journal_disk {
   journal_disk(env::environment env, std::string directory, std::string name = "notes");
 
   // `make` runs on the event loop and returns an optional filter to apply before each write.
-  void set_filter(std::function<piece_filter()> make) { make_filter_ = std::move(make); }
+  void set_filter(std::function<checkpoint_filter()> make) { make_filter_ = std::move(make); }
 
   // Each function opens the journal if necessary, and can fail like `journal_files` or with
   // `cancelled`. When add() succeeds, the entries are on disk.
-  env::awaitable<result<>> add(std::vector<journal_piece> pieces);
-  env::awaitable<result<std::vector<journal_piece>>> read();
+  env::awaitable<result<>> add(std::vector<checkpoint_entry> pieces);
+  env::awaitable<result<std::vector<checkpoint_entry>>> read();
   env::awaitable<result<>> remove();
   // Applies the filter to the entries that are already on disk.
   env::awaitable<result<>> rewrite();
@@ -142,7 +142,7 @@ class journal_disk {
 
  private:
   struct waiting {
-    std::vector<journal_piece> pieces;
+    std::vector<checkpoint_entry> pieces;
     std::optional<result<>> outcome;
   };
 
@@ -153,7 +153,7 @@ class journal_disk {
 
   env::environment env_;
   journal_files journal_;
-  std::function<piece_filter()> make_filter_ = [] { return piece_filter(); };
+  std::function<checkpoint_filter()> make_filter_ = [] { return checkpoint_filter(); };
   std::deque<std::shared_ptr<waiting>> queue_;
   std::uint64_t damaged_ = 0;  // The number of lost entries that have already been logged.
   bool busy_ = false;

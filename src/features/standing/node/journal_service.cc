@@ -77,7 +77,7 @@ class journal_handle final : public state_journal {
 
 }  // namespace
 
-bool is_gone(const document::shelf& all, const api::journal_id& which, wall_time now) {
+bool is_gone(const document::document_set& all, const api::journal_id& which, wall_time now) {
   const document::edition* const e = all.newest(which.title);
   if (e == nullptr || (!e->deleted && e->born == which.born)) return false;
   const auto written = wall_time(std::chrono::milliseconds(e->written_ms));
@@ -106,7 +106,7 @@ result<std::shared_ptr<journal_disk>> journal_service::disk_of(const api::journa
 }
 
 // Only alerts need a filter, because the journal of a managed output contains nothing but IDs.
-piece_filter journal_service::filter_for_alert(const api::journal_id& which) const {
+checkpoint_filter journal_service::filter_for_alert(const api::journal_id& which) const {
   if (erasures_ == nullptr || erasures_->in_force()->listed->empty()) return {};
   erased_ptr list = erasures_->in_force()->listed;
   if (text_of_ && !list->closed().empty()) {
@@ -153,7 +153,7 @@ std::unique_ptr<state_journal> journal_service::open(const document::title& of, 
 
 env::awaitable<result<>> journal_service::take_pieces(api::journal_id which, std::string pieces) {
   CO_TRY_LET(const auto disk, disk_of(which));
-  std::vector<journal_piece> all = read_pieces(pieces);
+  std::vector<checkpoint_entry> all = read_pieces(pieces);
   if (all.empty()) co_return fail(errc::invalid, "the request body contains no valid state");
   co_return co_await disk->add(std::move(all));
 }
@@ -172,11 +172,11 @@ env::awaitable<result<>> journal_service::fetch_pieces(api::journal_id which, ul
 
 env::awaitable<result<std::string>> journal_service::pieces_except(api::journal_id which,
                                                                    std::string known) {
-  CO_TRY_LET(const piece_set theirs, piece_set::decode(known));
+  CO_TRY_LET(const checkpoint_id_set theirs, checkpoint_id_set::decode(known));
   CO_TRY_LET(const auto disk, disk_of(which));
-  CO_TRY_LET(const std::vector<journal_piece> pieces, co_await disk->read());
+  CO_TRY_LET(const std::vector<checkpoint_entry> pieces, co_await disk->read());
   std::string out;
-  for (const journal_piece& p : pieces) {
+  for (const checkpoint_entry& p : pieces) {
     if (!theirs.has(p.id)) put_piece(out, p);
   }
   co_return out;

@@ -21,7 +21,7 @@ namespace oklog::node {
 // The journal of a deleted or recreated job is kept this long, in case the change loses a conflict.
 inline constexpr duration journal_retention = std::chrono::hours(24);
 // Returns true if the document that this journal belongs to is permanently gone.
-bool is_gone(const document::shelf& all, const api::journal_id& which, wall_time now);
+bool is_gone(const document::document_set& all, const api::journal_id& which, wall_time now);
 
 class journal_service final : public api::journal_host {
  public:
@@ -56,7 +56,7 @@ class journal_service final : public api::journal_host {
 
  private:
   result<std::shared_ptr<journal_disk>> disk_of(const api::journal_id& which);
-  piece_filter filter_for_alert(const api::journal_id& which) const;
+  checkpoint_filter filter_for_alert(const api::journal_id& which) const;
   std::shared_ptr<journal_disk> make_disk(const api::journal_id& which);
   env::awaitable<result<std::set<api::journal_id>>> list_journals();
   std::vector<journal_peer> others(const document::title& of) const;

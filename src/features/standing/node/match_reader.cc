@@ -61,10 +61,10 @@ env::awaitable<result<bool>> match_reader::read_answer(ulid to, coverage& covere
   query q = question_;
   q.from = next_;
   q.to = to;
-  CO_TRY_LET(api::records_answer answer, co_await api::ask_records(client_, node_, std::move(q)));
+  CO_TRY_LET(api::records_response answer, co_await api::ask_records(client_, node_, std::move(q)));
   coverage said;
   while (true) {
-    CO_TRY_LET(std::optional<api::records_piece> piece, co_await answer.next());
+    CO_TRY_LET(std::optional<api::response_chunk> piece, co_await answer.next());
     if (!piece) break;
     if (piece->said) said = std::move(piece->said->covered);
     if (!piece->records) continue;

@@ -320,7 +320,7 @@ env::awaitable<result<>> matches::follow() {
   q.from = ulid::lowest(live_from_ms_);
   q.from_given = true;
   q.to = ulid_max;
-  CO_TRY_LET(api::records_answer answer,
+  CO_TRY_LET(api::records_response answer,
              co_await api::follow_records(reader_.client(), what_.node, std::move(q)));
   state_.live = true;
   state_.trouble.reset();
@@ -334,10 +334,10 @@ env::awaitable<result<>> matches::follow() {
   co_return done;
 }
 
-env::awaitable<result<>> matches::follow_on(api::records_answer& from) {
+env::awaitable<result<>> matches::follow_on(api::records_response& from) {
   bool past_given = false;
   while (true) {
-    CO_TRY_LET(std::optional<api::records_piece> piece, co_await from.next());
+    CO_TRY_LET(std::optional<api::response_chunk> piece, co_await from.next());
     if (!piece) co_return fail(errc::closed, "the node has ended the stream");
     if (piece->said) hear(piece->said->covered);
     past_given = past_given || piece->past_given;

@@ -91,7 +91,7 @@ class matches {
   void settle(const part& what, const match_reader::found& found);
 
   env::awaitable<result<>> follow();
-  env::awaitable<result<>> follow_on(api::records_answer& from);
+  env::awaitable<result<>> follow_on(api::records_response& from);
   void hear(const coverage& covered);
   env::awaitable<void> look_again();
   env::awaitable<result<>> look_at_changes();

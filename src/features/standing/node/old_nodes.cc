@@ -68,7 +68,7 @@ bool is_misread_by_old_nodes(const document::title& of, std::string_view text) {
   if (of.kind != "alert" && of.kind != "transfer") return false;
   if (is_alert_on_shapes(of, text) || is_alert_with_list(of, text)) return false;
   const json job = parse_json(text);
-  const auto q = api::parse_question(text_in(job, "question"));
+  const auto q = api::parse_saved_query(text_in(job, "question"));
   if (!q) return false;
   const field_name by(text_in(job, "by"));
   return q->has_search || q->where.asks_patterns() || q->where.asks_derived() ||

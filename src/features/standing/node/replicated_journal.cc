@@ -39,12 +39,12 @@ env::awaitable<result<std::vector<std::string>>> replicated_journal::read() {
   for (journal_peer& peer : others_()) asking.push_back(ask(std::move(peer), known));
   co_await env::all(env_.loop, std::move(asking));
   CO_TRY_LET(const std::string here, co_await disk_->known());
-  CO_TRY_LET(std::vector<journal_piece> pieces, co_await disk_->read());
-  CO_TRY_LET(const piece_set all, piece_set::decode(here));
+  CO_TRY_LET(std::vector<checkpoint_entry> pieces, co_await disk_->read());
+  CO_TRY_LET(const checkpoint_id_set all, checkpoint_id_set::decode(here));
   seen_.merge(all);
   std::vector<std::string> out;
   loose_ = 0;
-  for (journal_piece& p : pieces) {
+  for (checkpoint_entry& p : pieces) {
     if (p.holds.empty()) loose_ += p.bytes.size();
     out.push_back(std::move(p.bytes));
   }
@@ -83,7 +83,7 @@ bool replicated_journal::has_replica() const {
 
 env::awaitable<result<>> replicated_journal::add(std::string bytes) {
   const std::size_t size = bytes.size();
-  std::vector<journal_piece> one(1);
+  std::vector<checkpoint_entry> one(1);
   one[0].id = piece_id(writer_, ++last_);
   one[0].bytes = std::move(bytes);
   seen_.add(one[0].id);
@@ -107,7 +107,7 @@ env::awaitable<result<>> replicated_journal::add(std::string bytes) {
 
 env::awaitable<result<>> replicated_journal::replace(std::string whole) {
   const std::size_t before = loose_;
-  std::vector<journal_piece> one(1);
+  std::vector<checkpoint_entry> one(1);
   one[0].holds = seen_.encode();
   one[0].id = piece_id(writer_, ++last_);
   one[0].bytes = std::move(whole);

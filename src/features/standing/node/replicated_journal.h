@@ -56,7 +56,7 @@ class replicated_journal {
   std::uint64_t writer_;
   std::uint64_t last_ = 0;
   // The entries that replace() makes obsolete. It keeps any that another store has added since.
-  piece_set seen_;
+  checkpoint_id_set seen_;
   std::size_t loose_ = 0;
   std::optional<ulid> replica_;  // The store that has every entry that add() has confirmed.
 };

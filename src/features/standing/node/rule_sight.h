@@ -18,7 +18,7 @@ class rule_sight {
   // `clock` must outlive this object.
   explicit rule_sight(const env::clock& clock) : clock_(clock), seen_at_(clock.boot()) {}
 
-  void note(const rule_piece& piece) {
+  void note(const rule_chunk& piece) {
     if (!piece.past_given) return;
     if (piece.unfollowed.empty()) return note_nothing_missed();
     note_failure("cannot follow new lines from ingester " + piece.unfollowed);

@@ -118,12 +118,12 @@ void standing_feature::add_document_kinds() {
 
 void standing_feature::make_journals() {
   const auto gone = [this](const api::journal_id& which) {
-    return is_gone(core_.documents.shelf(), which, core_.env.clock.now());
+    return is_gone(core_.documents.document_set(), which, core_.env.clock.now());
   };
   journals_ =
       std::make_unique<journal_service>(core_.env, core_.members, core_.home, comes_before, gone);
   journals_->use_documents([this](const api::journal_id& which) {
-    const document::edition* const is = core_.documents.shelf().find(which.title);
+    const document::edition* const is = core_.documents.document_set().find(which.title);
     return is != nullptr && is->born == which.born ? is->text : std::string();
   });
   scrubber_ = std::make_unique<job_scrubber>(core_.env, core_.erasures, *journals_, core_.home);
@@ -136,7 +136,7 @@ alert_setup standing_feature::setup_of_alerts() const {
   alert_setup how{core_.own_url(), core_.page_url, &core_.queries.rules, &core_.erasures,
                   core_.lists};
   how.replaced = [this](const document::title& of) {
-    return standing::replaced_rules_in(core_.documents.shelf().history(of),
+    return standing::replaced_rules_in(core_.documents.document_set().history(of),
                                        unix_ms(core_.env.clock.now() - journal_retention));
   };
   how.gap_end = [this] { return core_.members.hold().ended_ms; };

@@ -34,10 +34,10 @@ env::awaitable<api::standing_report> standing_round::report() {
   }
   api::standing_report all;
   for (const auto& [kind, make] : scheduler_.kinds()) {
-    for (const auto& [name, is] : documents_.shelf().all(kind)) {
+    for (const auto& [name, is] : documents_.document_set().all(kind)) {
       const document::title of{kind, name};
       all.standing.push_back(status_of(of, *is, std::move(told[of])));
-      standing::describe_controls(documents_.shelf(), env_.clock.now(), all.standing.back());
+      standing::describe_controls(documents_.document_set(), env_.clock.now(), all.standing.back());
     }
   }
   for (const auto& [member, answer] : answers_) {

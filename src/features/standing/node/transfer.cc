@@ -56,7 +56,7 @@ result<> transfer::impl::open() {
   what.node = config_.node;
   what.output = output::shown(config_.to);
   what.question = config_.question;
-  what.name = api::format_question(config_.question);
+  what.name = api::format_saved_query(config_.question);
   what.from_ms = config_.from_ms;
   what.to_ms = config_.to_ms;
   loop_ = std::make_unique<transfer_loop>(env_, std::move(what), std::move(to), std::move(refused),

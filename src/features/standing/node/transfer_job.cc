@@ -68,12 +68,12 @@ env::awaitable<result<>> transfer_job::find_list() {
 // This function may block while it reads certificate files.
 result<> transfer_job::make_loop() {
   TRY_LET(const standing::transfer_rule rule, standing::parse_transfer(document_));
-  TRY_LET(query question, api::parse_question(rule.question, list_));
+  TRY_LET(query question, api::parse_saved_query(rule.question, list_));
   TRY_LET(auto to, open_output(env_, rule.to, rule.settings));
   reading what;
   what.node = own_api_;
   what.output = name_;
-  what.name = api::format_question(question);
+  what.name = api::format_saved_query(question);
   what.question = standing::without_own_audit(std::move(question));
   what.from_ms = static_cast<std::uint64_t>(unix_ms(rule.from));
   loop_ = std::make_unique<transfer_loop>(env_, std::move(what), std::move(to),

@@ -97,10 +97,10 @@ result<std::span<const field_fit>> column_condition::test(columns::reader& block
 
 column_condition::part_fit column_condition::test_part(const field_part& part,
                                                        const field_condition& condition) {
-  if (part.shape == field_shape::coded) return test_codes(part, condition);
+  if (part.shape == field_layout::coded) return test_codes(part, condition);
   if (any_value_fits(condition)) return std::optional(field_fit::fits);
-  if (part.shape == field_shape::no_value) return std::optional(field_fit::other);
-  if (part.shape == field_shape::integers) return test_integers(part, condition);
+  if (part.shape == field_layout::no_value) return std::optional(field_fit::other);
+  if (part.shape == field_layout::integers) return test_integers(part, condition);
   std::ranges::transform(field_.texts(part), items_.begin(),
                          [&](std::string_view text) { return fit_if(condition.fits(text)); });
   const bool none = std::ranges::find(items_, field_fit::fits) == items_.end();

@@ -169,11 +169,11 @@ result<> column_field::add_column(std::uint32_t column) {
   const column_info& info = block_->columns()[column];
   source& s = next_source(column);
   if (info.kind == value_kind::container) {
-    add_part(field_shape::no_value, info.values);
+    add_part(field_layout::no_value, info.values);
   } else if (has_dictionary(info.type)) {
-    add_part(field_shape::coded, info.values);
+    add_part(field_layout::coded, info.values);
   } else if (has_integers(info.type) && !cuts_queries_ && !has_escapes(block_->form(column))) {
-    add_part(field_shape::integers, info.values);
+    add_part(field_layout::integers, info.values);
     parts_.back().form = &block_->form(column);
   } else {
     TRY_LET(const auto values, block_->texts(column));
@@ -183,7 +183,7 @@ result<> column_field::add_column(std::uint32_t column) {
       s.texts.push_back(as_written ? values[i] : decoded(info.kind, values[i]));
       s.picked.push_back(i);
     }
-    add_part(field_shape::texts, s.texts.size());
+    add_part(field_layout::texts, s.texts.size());
   }
   return {};
 }
@@ -277,7 +277,7 @@ result<bool> column_field::is_in_every_line() {
   for (const field_part& part : parts_) {
     if (part.repeats) return false;
     count += part.size;
-    if (part.shape != field_shape::coded) continue;
+    if (part.shape != field_layout::coded) continue;
     TRY_LET(const auto all, entries(part));
     for (const field_entry& entry : all) count -= entry.missing ? entry.count : 0;
   }
@@ -300,7 +300,7 @@ result<std::vector<bool>> column_field::lines_with_field() {
     TRY_LET(const auto owners, lines(part));
     std::span<const field_entry> all;
     std::span<const std::uint16_t> chosen;
-    if (part.shape == field_shape::coded) {
+    if (part.shape == field_layout::coded) {
       TRY_LET(all, entries(part));
       TRY_LET(chosen, codes(part));
     }
@@ -339,9 +339,9 @@ void column_field::add_found(const field_values& found, std::uint32_t owner, sou
 void column_field::add_texts_and_valueless(const std::vector<std::uint32_t>& owners,
                                            std::uint32_t column,
                                            std::vector<std::uint32_t> source::*which) {
-  add_part(field_shape::texts, owners.size(), std::ranges::adjacent_find(owners) != owners.end());
+  add_part(field_layout::texts, owners.size(), std::ranges::adjacent_find(owners) != owners.end());
   next_source(column).*which = valueless_;
-  add_part(field_shape::no_value, valueless_.size());
+  add_part(field_layout::no_value, valueless_.size());
 }
 
 column_field::source& column_field::next_source(std::uint32_t column) {
@@ -355,7 +355,7 @@ column_field::source& column_field::next_source(std::uint32_t column) {
   return s;
 }
 
-void column_field::add_part(field_shape shape, std::size_t size, bool repeats) {
+void column_field::add_part(field_layout shape, std::size_t size, bool repeats) {
   if (size == 0) return;
   parts_.push_back({.shape = shape,
                     .size = static_cast<std::uint32_t>(size),
@@ -370,7 +370,7 @@ std::string_view column_field::decoded(value_kind kind, std::string_view value) 
 }
 
 result<std::span<const field_entry>> column_field::entries(const field_part& part) {
-  ASSERT(part.shape == field_shape::coded, "the part has entries");
+  ASSERT(part.shape == field_layout::coded, "the part has entries");
   source& s = sources_[part.index];
   if (s.entries.empty()) {
     TRY_LET(const auto dictionary, block_->dictionary(s.column));
@@ -384,17 +384,17 @@ result<std::span<const field_entry>> column_field::entries(const field_part& par
 }
 
 result<std::span<const std::uint16_t>> column_field::codes(const field_part& part) {
-  ASSERT(part.shape == field_shape::coded, "the part has codes");
+  ASSERT(part.shape == field_layout::coded, "the part has codes");
   return block_->codes(sources_[part.index].column);
 }
 
 result<std::span<const std::int64_t>> column_field::integers(const field_part& part) {
-  ASSERT(part.shape == field_shape::integers, "the part has integers");
+  ASSERT(part.shape == field_layout::integers, "the part has integers");
   return block_->integers(sources_[part.index].column);
 }
 
 std::span<const std::string_view> column_field::texts(const field_part& part) const {
-  ASSERT(part.shape == field_shape::texts, "the part has texts");
+  ASSERT(part.shape == field_layout::texts, "the part has texts");
   return sources_[part.index].texts;
 }
 

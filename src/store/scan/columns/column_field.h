@@ -27,10 +27,10 @@
 
 namespace oklog {
 
-enum class field_shape : std::uint8_t { coded, integers, texts, no_value };
+enum class field_layout : std::uint8_t { coded, integers, texts, no_value };
 
 struct field_part {
-  field_shape shape = field_shape::texts;
+  field_layout shape = field_layout::texts;
   std::uint32_t size = 0;   // The number of codes, integers, texts or lines without a value.
   bool every_line = false;  // There is one item for each line of the block.
   bool repeats = false;     // A line may have several consecutive texts (an array).
@@ -96,7 +96,7 @@ class column_field {
   void add_texts_and_valueless(const std::vector<std::uint32_t>& owners, std::uint32_t column,
                                std::vector<std::uint32_t> source::*which);
   source& next_source(std::uint32_t column);
-  void add_part(field_shape shape, std::size_t size, bool repeats = false);
+  void add_part(field_layout shape, std::size_t size, bool repeats = false);
   std::string_view decoded(columns::value_kind kind, std::string_view value);
 
   columns::reader* block_ = nullptr;

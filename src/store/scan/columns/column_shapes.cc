@@ -9,8 +9,8 @@
 #include "oklog/columns/encoder.h"
 #include "oklog/query/integer_cache.h"
 #include "oklog/query/value_dictionary.h"
-#include "store/scan/block_shapes.h"
-#include "store/scan/columns/shape_plan.h"
+#include "store/scan/block_pattern_counts.h"
+#include "store/scan/columns/pattern_plan.h"
 #include "store/scan/columns/template_shapes.h"
 #include "store/scan/series/block_levels.h"
 
@@ -61,7 +61,7 @@ result<bool> is_masked_column(columns::reader& block, std::uint32_t column) {
   return std::ranges::all_of(texts, is_masked_word);
 }
 
-class shape_grouper {
+class pattern_grouper {
  public:
   // Returns false if the block has too many forms.
   result<bool> read(columns::reader& block);
@@ -86,7 +86,8 @@ class shape_grouper {
   std::span<const columns::column_info> columns_;
   integer_cache entries_;  // Maps the address of a dictionary's text to its number.
   columns::line_forms forms_;
-  std::vector<shape_plan> plans_;  // One per form, without the columns that never affect a pattern.
+  std::vector<pattern_plan>
+      plans_;  // One per form, without the columns that never affect a pattern.
   std::vector<line_level> levels_;
   std::vector<const std::string_view*> next_;  // The next value of each column in plans_.
   std::vector<std::string_view> objects_;      // The names of the container columns.
@@ -100,14 +101,14 @@ class shape_grouper {
   std::string blanked_;
 };
 
-result<bool> shape_grouper::read(columns::reader& block) {
+result<bool> pattern_grouper::read(columns::reader& block) {
   TRY_LET(const bool few, block.forms(shaped_forms_max, forms_));
   if (!few) return false;
   TRY(read_levels(block, levels_));
   columns_ = block.columns();
   next_.resize(columns_.size());
   std::vector<std::optional<bool>> masked(columns_.size());
-  for (const std::vector<columns::form_piece>& form : forms_.all) {
+  for (const std::vector<columns::form_fragment>& form : forms_.all) {
     for (shaping_value& value : plans_.emplace_back(plan_shapes(form, block.columns())).values) {
       if (value.in_prose) {
         if (!masked[value.column]) {
@@ -120,7 +121,7 @@ result<bool> shape_grouper::read(columns::reader& block) {
       next_[value.column] = texts.data();
     }
   }
-  for (shape_plan& plan : plans_) {
+  for (pattern_plan& plan : plans_) {
     std::erase_if(plan.values, [&](const shaping_value& v) { return next_[v.column] == nullptr; });
   }
   for (const columns::column_info& column : block.columns()) {
@@ -133,7 +134,7 @@ result<bool> shape_grouper::read(columns::reader& block) {
   return true;
 }
 
-std::uint32_t shape_grouper::group_of(std::uint32_t line) {
+std::uint32_t pattern_grouper::group_of(std::uint32_t line) {
   for (; next_line_ < line; ++next_line_) {
     for (const shaping_value& value : plans_[forms_.of_line[next_line_]].values)
       ++next_[value.column];
@@ -161,7 +162,7 @@ std::uint32_t shape_grouper::group_of(std::uint32_t line) {
   return short_keys_.get(key_.front(), static_cast<std::int64_t>(both), add);
 }
 
-std::uint32_t shape_grouper::effect_of(const shaping_value& value, std::string_view text) {
+std::uint32_t pattern_grouper::effect_of(const shaping_value& value, std::string_view text) {
   constexpr std::uint32_t masked = ~0U;
   if (value.in_prose && is_masked_word(text)) return masked;
   const auto find = [&] { return number_of(value.part, text); };
@@ -171,7 +172,7 @@ std::uint32_t shape_grouper::effect_of(const shaping_value& value, std::string_v
 }
 
 // Values get the same number if they have the same effect on the pattern.
-std::uint32_t shape_grouper::number_of(std::optional<shaped_part> part, std::string_view value) {
+std::uint32_t pattern_grouper::number_of(std::optional<shaped_part> part, std::string_view value) {
   if (!part) return 2 * texts_.add(value);
   const known_parts& known = parts_[static_cast<std::size_t>(*part)];
   if (const auto index = known.written.find(value)) return known.all[*index].number;
@@ -182,7 +183,7 @@ std::uint32_t shape_grouper::number_of(std::optional<shaped_part> part, std::str
   return look_up(*part, value).number;
 }
 
-shape_grouper::known_part shape_grouper::look_up(shaped_part part, std::string_view value) {
+pattern_grouper::known_part pattern_grouper::look_up(shaped_part part, std::string_view value) {
   known_parts& known = parts_[static_cast<std::size_t>(part)];
   const std::uint32_t index = known.written.add(value);
   if (index < known.all.size()) return known.all[index];
@@ -200,7 +201,7 @@ shape_grouper::known_part shape_grouper::look_up(shaped_part part, std::string_v
 result<std::optional<std::string>> encode_column_shapes(columns::reader& block,
                                                         std::span<const std::uint32_t> lines) {
   if (block.rules() == columns::template_rules) return encode_template_shapes(block, lines);
-  shape_grouper grouper;
+  pattern_grouper grouper;
   TRY_LET(const bool few_forms, grouper.read(block));
   if (!few_forms) return std::optional<std::string>();
   std::vector<std::uint32_t> of_line(block.lines());  // Each line's group, and later its kind.
@@ -210,7 +211,7 @@ result<std::optional<std::string>> encode_column_shapes(columns::reader& block,
   std::ranges::sort(last_lines);
   std::string text;
   TRY(block.some_lines(last_lines, text));
-  block_shapes::encoder encoder;
+  block_pattern_counts::encoder encoder;
   std::vector<std::uint32_t> kinds(last_lines.size());
   std::string_view rest = text;
   for (const std::uint32_t line : last_lines)

@@ -12,9 +12,9 @@
 
 namespace oklog {
 
-// Encodes `lines` for block_shapes. Returns nullopt if the block has too many forms, and fails if
-// it is unreadable. REQUIRES: the block is a template block or open_fields() accepts it, and
-// `lines` is in ascending order.
+// Encodes `lines` for block_pattern_counts. Returns nullopt if the block has too many forms, and
+// fails if it is unreadable. REQUIRES: the block is a template block or open_fields() accepts it,
+// and `lines` is in ascending order.
 result<std::optional<std::string>> encode_column_shapes(columns::reader& block,
                                                         std::span<const std::uint32_t> lines);
 // Like encode_column_shapes(), but may return the patterns of all lines, which are cached.

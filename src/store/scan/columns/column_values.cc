@@ -71,12 +71,12 @@ result<> column_values::read(columns::reader& block, const line_selection& selec
   any_order = any_order && items <= numbers_.size();
   std::size_t placed = 0;
   for (const field_part& part : field.parts()) {
-    if (part.shape == field_shape::no_value) continue;
-    if (any_order && loose && part.shape == field_shape::texts && loose_.empty()) {
+    if (part.shape == field_layout::no_value) continue;
+    if (any_order && loose && part.shape == field_layout::texts && loose_.empty()) {
       loose_ = field.texts(part);
       continue;
     }
-    if (any_order && part.shape == field_shape::coded) {
+    if (any_order && part.shape == field_layout::coded) {
       TRY(count_entries(field, part));
       continue;
     }
@@ -87,9 +87,9 @@ result<> column_values::read(columns::reader& block, const line_selection& selec
     } else {
       TRY_LET(lines, field.lines(part));
     }
-    if (part.shape == field_shape::texts) {
+    if (part.shape == field_layout::texts) {
       read_texts(field.texts(part), lines, selected);
-    } else if (part.shape == field_shape::integers) {
+    } else if (part.shape == field_layout::integers) {
       TRY(read_integers(field, part, lines));
     } else {
       TRY(read_codes(field, part, lines));

@@ -8,7 +8,7 @@
 
 #include "oklog/base/text.h"
 #include "oklog/query/search_filter.h"
-#include "store/scan/block_shapes.h"
+#include "store/scan/block_pattern_counts.h"
 #include "store/scan/columns/column_shapes.h"
 #include "store/scan/columns/column_words.h"
 #include "store/scan/scan_task.h"
@@ -240,8 +240,8 @@ result<> line_selector::keep_patterns(columnar_block& block, const where_clause&
   if (reader == nullptr) return {};
   TRY_LET(const auto encoded, shapes_of_selected(block.ref(), *reader, lines));
   if (!encoded) return {};
-  std::vector<line_shape> shapes;
-  const std::vector<std::uint32_t> shape_of = block_shapes(*encoded).list(shapes);
+  std::vector<masked_line> shapes;
+  const std::vector<std::uint32_t> shape_of = block_pattern_counts(*encoded).list(shapes);
   std::vector<bool> fails(shapes.size());
   for (std::size_t i = 0; i < shapes.size(); ++i) {
     fails[i] = where[number].holds(field_values{truth::yes, {&shapes[i].text, 1}}) == truth::no;

@@ -10,8 +10,8 @@
 #include "oklog/query/field_texts.h"
 #include "oklog/query/level_members.h"
 #include "oklog/query/value_dictionary.h"
-#include "query/shapes/shape_bytes.h"
-#include "query/shapes/shape_writer.h"
+#include "query/patterns/pattern_builder.h"
+#include "query/patterns/shape_bytes.h"
 
 namespace oklog {
 namespace {
@@ -114,7 +114,7 @@ variable_guard guard_between(std::string_view before, std::string_view after, bo
   return guard;
 }
 
-void find_guards(std::span<const columns::form_piece> form, template_guards& out) {
+void find_guards(std::span<const columns::form_fragment> form, template_guards& out) {
   thread_local field_texts texts;
   thread_local std::vector<std::string_view> literals;
   texts.clear();
@@ -128,14 +128,14 @@ void find_guards(std::span<const columns::form_piece> form, template_guards& out
                     !ends_in_colour(form[i].literal);
   }
   if (out.is_shared) {
-    if (form.back().column != columns::form_piece::no_column) literals.emplace_back();
+    if (form.back().column != columns::form_fragment::no_column) literals.emplace_back();
     if (literals.front().empty()) literals.front() = "\n";
     if (literals.back().empty()) literals.back() = "\n";
   }
   bool in_json = false;
   out.variables.reserve(form.size());
   for (std::size_t i = 0; i < form.size(); ++i) {
-    if (form[i].column == columns::form_piece::no_column) break;
+    if (form[i].column == columns::form_fragment::no_column) break;
     variable_guard& guard = out.variables.emplace_back();
     if (out.is_shared) {
       in_json = in_json || literals[i].find('{') != std::string_view::npos;
@@ -320,7 +320,7 @@ result<std::optional<template_groups>> group_by_template(columns::reader& block,
   return std::optional(std::move(groups));
 }
 
-bool may_differ_in_group(std::string_view line, const line_shape& shape) {
+bool may_differ_in_group(std::string_view line, const masked_line& shape) {
   // An error's type is compared with its text, and a very long line is cut in the middle of a word.
   if (shape.text.find(failure_mark) != line.npos || line.size() > shaped_bytes_max) return true;
   if (may_be_rewritten(line) || has_object_with_numbered_name(line)) return true;

@@ -30,7 +30,7 @@ result<std::optional<template_groups>> group_by_template(columns::reader& block,
 
 // Returns true if each line in the group of `line`, which has this pattern and level, must be
 // parsed.
-bool may_differ_in_group(std::string_view line, const line_shape& shape);
+bool may_differ_in_group(std::string_view line, const masked_line& shape);
 
 // Returns the offsets of the variables in `line` that may have been copied into its pattern, as the
 // status of a request is. Lines of the group that have the same bytes there have the same pattern.

@@ -43,7 +43,7 @@ class template_decider {
  private:
   using state = regex_automaton::state;
   using state_set = std::u16string;  // A short string needs no allocation.
-  using piece_list = std::span<const columns::form_piece>;
+  using piece_list = std::span<const columns::form_fragment>;
   static constexpr std::size_t forms_max = 16'384;
 
   // The states in which a column's values leave the automaton, if it enters them in a given state.
@@ -103,7 +103,7 @@ class template_decider {
       if (is_new) known->second = run(from, literal);
       to = known->second;
     }
-    return column == columns::form_piece::no_column ? automaton_.finish(to) : to;
+    return column == columns::form_fragment::no_column ? automaton_.finish(to) : to;
   }
 
   static std::uint64_t key_of(std::uint64_t source, state from) {
@@ -261,7 +261,7 @@ class template_decider {
     for (std::size_t form = 0; form < forms_.all.size(); ++form) {
       for (std::size_t piece = 0; piece < forms_.all[form].size(); ++piece) {
         const std::uint32_t column = forms_.all[form][piece].column;
-        if (column == columns::form_piece::no_column || !cursors[column].is_checked) continue;
+        if (column == columns::form_fragment::no_column || !cursors[column].is_checked) continue;
         const bool here = check != checks_.end() && check->form == form && check->piece == piece;
         uses.emplace_back(&cursors[column], here ? &*check++ : nullptr);
       }

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "oklog/base/text.h"
-#include "store/scan/block_shapes.h"
+#include "store/scan/block_pattern_counts.h"
 #include "store/scan/columns/template_groups.h"
 
 namespace oklog {
@@ -36,7 +36,7 @@ class template_shaper {
   std::span<const std::uint32_t> lines_;
   const template_groups& groups_;
   std::vector<shaped_group> shaped_;
-  block_shapes::encoder encoder_;
+  block_pattern_counts::encoder encoder_;
   std::string last_text_;
   value_dictionary variants_;  // A key is a group's number and the copied bytes of a line.
   std::vector<std::uint32_t> variant_kinds_;
@@ -58,7 +58,7 @@ result<> template_shaper::shape_last_lines() {
     const std::string_view line = group->last_line = take_until(rest, '\n');
     group->kind = encoder_.kind_of(line, false);
     if (group->lines == 1) continue;
-    const line_shape shape = encoder_.shape_of(group->kind);
+    const masked_line shape = encoder_.shape_of(group->kind);
     group->may_differ = may_differ_in_group(line, shape);
     if (!group->may_differ) group->copied_bytes = find_copied_bytes(line, shape.text);
   }

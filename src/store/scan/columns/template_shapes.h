@@ -11,8 +11,9 @@
 
 namespace oklog {
 
-// Encodes `lines` for block_shapes. Returns nullopt if the block has too many templates, and fails
-// if it is unreadable. REQUIRES: the block is a template block, and `lines` is in ascending order.
+// Encodes `lines` for block_pattern_counts. Returns nullopt if the block has too many templates,
+// and fails if it is unreadable. REQUIRES: the block is a template block, and `lines` is in
+// ascending order.
 result<std::optional<std::string>> encode_template_shapes(columns::reader& block,
                                                           std::span<const std::uint32_t> lines);
 

@@ -38,7 +38,7 @@ class aggregate_columns final : public access_path {
     std::uint32_t end;
     std::size_t origin;  // An index into `origins_`.
   };
-  struct span_lines {
+  struct interval_lines {
     std::uint32_t end;
     std::uint32_t topic;
     std::uint32_t span;
@@ -51,7 +51,7 @@ class aggregate_columns final : public access_path {
   const bool only_counts_;
   std::vector<column_values> fields_;
   std::vector<stream_lines> streams_;
-  std::vector<span_lines> spans_;
+  std::vector<interval_lines> spans_;
   field_reader reader_;
   std::vector<record_origin> origins_;
   std::vector<match_total> totals_;
@@ -95,7 +95,7 @@ result<path_outcome> aggregate_columns::run(block_view& view) {
   if (arrays != 0 && by_->needs_places(arrays)) return decline(decline_reason::needs_text);
   totals_.clear();
   auto next = selected->lines.begin();
-  for (const span_lines& some : spans_) {
+  for (const interval_lines& some : spans_) {
     const auto begin = std::exchange(next, std::lower_bound(next, selected->lines.end(), some.end));
     totals_.push_back(
         {all->ids.topics[some.topic], some.span, static_cast<std::uint64_t>(next - begin)});

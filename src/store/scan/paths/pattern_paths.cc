@@ -3,7 +3,7 @@
 
 #include "oklog/base/text.h"
 #include "oklog/columns/encoder.h"
-#include "store/scan/block_shapes.h"
+#include "store/scan/block_pattern_counts.h"
 #include "store/scan/columns/column_shapes.h"
 #include "store/scan/paths/access_path.h"
 
@@ -43,7 +43,7 @@ class cached_patterns final : public access_path {
     TRY_LET(const chosen_runs* const streams, view.streams());
     const auto open = streams->open_for_all();
     if (!open) return decline(decline_reason::mixed_streams);
-    if (!block_shapes::can_decide(where, *open)) return decline(decline_reason::needs_text);
+    if (!block_pattern_counts::can_decide(where, *open)) return decline(decline_reason::needs_text);
     cached_ = ref.file->texts->find_shapes(ref.offset);
     if (cached_) {
       ++view.stats.blocks_cached;
@@ -58,7 +58,7 @@ class cached_patterns final : public access_path {
     }
     TRY_LET(const std::string_view head, view.header());
     const scan_timer timed = view.time(&query_stats::merge_time);
-    block_shapes shapes(cached_ ? cached_->text : fresh_);
+    block_pattern_counts shapes(cached_ ? cached_->text : fresh_);
     if (!shapes.keep_meeting(where, *open)) return decline(decline_reason::needs_text);
     if (!shapes.leave_out(view.erased())) return decline(decline_reason::erased_lines);
     TRY_LET(ids_, decode_columns(head));
@@ -80,10 +80,10 @@ class cached_patterns final : public access_path {
     const scan_timer timed = view.time(&query_stats::search_time);
     if (!view.records_are_lines()) {
       TRY_LET(const batch records, view.records());
-      return block_shapes::encode(records);
+      return block_pattern_counts::encode(records);
     }
     // Splitting the text avoids copying it and decoding the IDs.
-    block_shapes::encoder shapes;
+    block_pattern_counts::encoder shapes;
     std::vector<std::uint32_t> kinds;
     while (!text.empty()) kinds.push_back(shapes.kind_of(take_until(text, '\n'), false));
     if (kinds.size() != view.ref().records)
@@ -117,8 +117,8 @@ class column_patterns final : public access_path {
     if (all->choice.has_format_levels) return decline(decline_reason::needs_text);
     TRY_LET(encoded_, shapes_from_columns(view, selected->lines));
     if (!encoded_) return decline(decline_reason::needs_text);
-    found_ =
-        block_shapes(*encoded_).count(all->ids, all->choice.labels.get(), view.axis(), &reader_);
+    found_ = block_pattern_counts(*encoded_).count(all->ids, all->choice.labels.get(), view.axis(),
+                                                   &reader_);
     return path_outcome{found_.batch(), all->choice.unlabelled || !selected->unknown.empty()};
   }
 

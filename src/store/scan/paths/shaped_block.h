@@ -7,7 +7,7 @@
 #include "oklog/query/integer_cache.h"
 #include "oklog/query/tables/block_table.h"
 #include "store/scan/paths/access_path.h"
-#include "store/scan/shape_memo.h"
+#include "store/scan/pattern_cache.h"
 
 namespace oklog {
 
@@ -41,7 +41,7 @@ class shaped_block {
   std::map<std::pair<std::uint32_t, std::string>, std::uint32_t> stated_;
   std::deque<std::string> services_;
   std::optional<std::string> encoded_;
-  shape_memo memo_;
+  pattern_cache memo_;
   std::string text_;
 };
 

@@ -4,7 +4,7 @@
 #include "oklog/base/text.h"
 #include "oklog/columns/encoder.h"
 #include "oklog/segment/block_streams.h"
-#include "store/scan/block_shapes.h"
+#include "store/scan/block_pattern_counts.h"
 #include "store/scan/columns/column_field.h"
 #include "store/scan/columns/column_shapes.h"
 #include "store/scan/paths/shaped_block.h"
@@ -25,7 +25,7 @@ result<bool> read_stated_services(columns::reader& block, column_field& field,
                                   std::vector<std::string_view>& out) {
   TRY(field.read(block, stated_service()));
   for (const field_part& part : field.parts()) {
-    if (part.shape != field_shape::coded) return false;
+    if (part.shape != field_layout::coded) return false;
     TRY_LET(const auto entries, field.entries(part));
     TRY_LET(const auto codes, field.codes(part));
     TRY_LET(const auto lines, field.lines(part));
@@ -158,7 +158,7 @@ result<maybe_declined> shaped_block::read_shapes() {
   }
   TRY_LET(encoded_, shapes_of_selected(view_.ref(), *reader, numbers_));
   if (!encoded_) return maybe_declined(decline_reason::needs_text);
-  const std::vector<std::uint32_t> shapes = block_shapes(*encoded_).list(block_.shapes);
+  const std::vector<std::uint32_t> shapes = block_pattern_counts(*encoded_).list(block_.shapes);
   for (std::size_t i = 0; i < numbers_.size(); ++i) {
     shaped_lines::line& line = block_.lines[i];
     line.shape = shapes[numbers_[i]];

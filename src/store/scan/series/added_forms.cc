@@ -7,7 +7,7 @@
 namespace oklog {
 namespace {
 
-using columns::form_piece;
+using columns::form_fragment;
 
 // Locates each line's metadata within its form. It measures from the same end of the line as the
 // stored position does, so it reads few columns other than those of the metadata.
@@ -17,7 +17,7 @@ class added_locator {
       : block_(block), texts_(block.columns().size()), used_(block.columns().size()) {}
 
   // This must be called for every line, in order.
-  added_part locate(std::span<const form_piece> pieces, added_part part) {
+  added_part locate(std::span<const form_fragment> pieces, added_part part) {
     const std::uint32_t width = turn_to(pieces);
     if (part.size == 0) return part;
     const bool at_end = part.begin == added_parts::at_end;
@@ -35,13 +35,13 @@ class added_locator {
   static constexpr std::uint32_t within_value = ~0U;
 
   // Moves to the next line, and returns the width of its form, counting each value as one byte.
-  std::uint32_t turn_to(std::span<const form_piece> pieces) {
+  std::uint32_t turn_to(std::span<const form_fragment> pieces) {
     pieces_ = pieces;
     if (values_.size() < pieces.size()) values_.resize(pieces.size());
     std::size_t width = 0;
     for (std::size_t i = 0; i < pieces.size(); ++i) {
       width += pieces[i].literal.size();
-      if (pieces[i].column == form_piece::no_column) break;
+      if (pieces[i].column == form_fragment::no_column) break;
       values_[i] = used_[pieces[i].column]++;
       ++width;
     }
@@ -54,12 +54,12 @@ class added_locator {
     std::size_t width = 0;
     for (std::size_t i = 0; i < turns && bytes > 0; ++i) {
       const std::size_t turn = last ? turns - 1 - i : i;
-      const form_piece& piece = pieces_[turn / 2];
+      const form_fragment& piece = pieces_[turn / 2];
       if (turn % 2 == 0) {
         const std::size_t size = std::min(bytes, piece.literal.size());
         width += size;
         bytes -= size;
-      } else if (piece.column != form_piece::no_column) {
+      } else if (piece.column != form_fragment::no_column) {
         if (texts_[piece.column].empty() && !read_texts(piece.column)) break;
         const std::size_t size = texts_[piece.column][values_[turn / 2]].size();
         if (size > bytes) break;
@@ -81,7 +81,7 @@ class added_locator {
   result<> status_;
   std::vector<std::span<const std::string_view>> texts_;  // Each column's values, loaded lazily.
   std::vector<std::uint32_t> used_;                       // The values used so far, by column.
-  std::span<const form_piece> pieces_;                    // The form of the current line.
+  std::span<const form_fragment> pieces_;                 // The form of the current line.
   std::vector<std::uint32_t> values_;                     // Each piece's index in its column.
 };
 

@@ -6,7 +6,7 @@
 
 namespace oklog {
 
-using columns::form_piece;
+using columns::form_fragment;
 
 namespace {
 
@@ -40,13 +40,13 @@ result<bool> block_outlines::read(columns::reader& block, const added_parts& add
 
 block_outlines::block_form block_outlines::find_form(std::size_t form,
                                                      const columns::reader& block) {
-  const std::vector<form_piece>& pieces = lines_.all[form];
+  const std::vector<form_fragment>& pieces = lines_.all[form];
   const added_part& added = lines_.added[form];
   static_assert(std::has_unique_object_representations_v<added_part>);
   form_key_.assign(reinterpret_cast<const char*>(&added), sizeof added);
-  for (const form_piece& piece : pieces) {
+  for (const form_fragment& piece : pieces) {
     put_text(form_key_, piece.literal);
-    if (piece.column == form_piece::no_column) break;
+    if (piece.column == form_fragment::no_column) break;
     const columns::column_info& column = block.columns()[piece.column];
     form_key_ += static_cast<char>(column.kind);
     put_text(form_key_, column.name);
@@ -84,43 +84,43 @@ result<> block_outlines::read_columns(columns::reader& block) {
 // Forms without a plan are also watched, because their lines consume column values.
 void block_outlines::watch(std::size_t number, std::uint64_t code_limit) {
   block_form& form = forms_[number];
-  const std::vector<form_piece>& pieces = lines_.all[number];
+  const std::vector<form_fragment>& pieces = lines_.all[number];
   std::uint64_t room = code_limit / forms_.size();
   for (std::uint32_t place = 0; place < pieces.size(); ++place) {
     const std::uint32_t column = pieces[place].column;
-    if (column == form_piece::no_column || of_column_[column] == nullptr) continue;
+    if (column == form_fragment::no_column || of_column_[column] == nullptr) continue;
     form.watched.push_back({place, of_column_[column], &next_value_[column]});
     room /= of_column_[column]->code_limit();
   }
   if (room == 0) form.plan = nullptr;
-  for (const watched_place& w : form.watched) {
+  for (const watched_position& w : form.watched) {
     if (form.plan != nullptr && form.plan->passed == w.place) form.passed = &w;
   }
 }
 
 std::uint64_t block_outlines::move_to(std::uint32_t line) {
   if (forms_.size() == 1) {
-    for (const watched_place& w : forms_.front().watched) *w.next += line - next_line_;
+    for (const watched_position& w : forms_.front().watched) *w.next += line - next_line_;
     next_line_ = line;
   }
   for (; next_line_ < line; ++next_line_) {
-    for (const watched_place& w : forms_[lines_.of_line[next_line_]].watched) ++*w.next;
+    for (const watched_position& w : forms_[lines_.of_line[next_line_]].watched) ++*w.next;
   }
   form_ = lines_.of_line[next_line_++];
   block_form& form = forms_[form_];
   bool has_outline = form.plan != nullptr;
   std::uint64_t code = 0;
-  for (watched_place& w : form.watched) {
+  for (watched_position& w : form.watched) {
     w.value = (*w.next)++;
     const std::uint32_t own = w.values->code(w.value);
-    has_outline = has_outline && own != judged_column::whole_line;
+    has_outline = has_outline && own != classified_column::whole_line;
     code = code * w.values->code_limit() + own;
   }
   return has_outline ? code * forms_.size() + form_ : no_outline;
 }
 
 std::optional<double> block_outlines::passed_number() const {
-  const watched_place* const w = forms_[form_].passed;
+  const watched_position* const w = forms_[form_].passed;
   if (w == nullptr || !passes_number_ || is_kept(*w, false)) return std::nullopt;
   return w->values->number(w->value);
 }
@@ -132,14 +132,14 @@ std::optional<std::string_view> block_outlines::passed_text() {
   return judge_.can_pass(form.plan->passed_rule, text) ? std::optional(text) : std::nullopt;
 }
 
-bool block_outlines::is_kept(const watched_place& w, bool passes_text) const {
+bool block_outlines::is_kept(const watched_position& w, bool passes_text) const {
   if (passes_text && &w == forms_[form_].passed) return false;
-  return w.values->code(w.value) != judged_column::replaced;
+  return w.values->code(w.value) != classified_column::replaced;
 }
 
 void block_outlines::append_key(std::string& out, bool passes_text) {
   put_varint(out, forms_[form_].number);
-  for (const watched_place& w : forms_[form_].watched) {
+  for (const watched_position& w : forms_[form_].watched) {
     if (!is_kept(w, passes_text)) continue;
     put_varint(out, w.place);
     put_text(out, w.values->text(w.value));
@@ -149,14 +149,14 @@ void block_outlines::append_key(std::string& out, bool passes_text) {
 std::string block_outlines::write(std::string& out, added_part& added, bool passes_text,
                                   bool second_variant) {
   const block_form& form = forms_[form_];
-  const std::vector<form_piece>& pieces = lines_.all[form_];
+  const std::vector<form_fragment>& pieces = lines_.all[form_];
   auto watched = form.watched.begin();
   std::string passed;
   out.clear();
   added = lines_.added[form_];
   for (std::size_t place = 0; place < pieces.size(); ++place) {
     out += pieces[place].literal;
-    if (pieces[place].column == form_piece::no_column) break;
+    if (pieces[place].column == form_fragment::no_column) break;
     const std::array<char, 2>& digits = form.plan->places[place].digits;
     const bool is_watched = watched != form.watched.end() && watched->place == place;
     if (is_watched && is_kept(*watched, passes_text)) {

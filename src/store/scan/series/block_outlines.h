@@ -1,5 +1,5 @@
-// Computes the outlines (see value_judge.h) of a columnar block's lines without rebuilding their
-// text. The plans for forms are reused across blocks. The class is not thread-safe.
+// Computes the outlines (see value_classifier.h) of a columnar block's lines without rebuilding
+// their text. The plans for forms are reused across blocks. The class is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -10,8 +10,8 @@
 
 #include "oklog/query/value_dictionary.h"
 #include "store/scan/series/added_forms.h"
+#include "store/scan/series/classified_column.h"
 #include "store/scan/series/form_planner.h"
-#include "store/scan/series/judged_column.h"
 
 namespace oklog {
 
@@ -45,26 +45,26 @@ class block_outlines {
 
  private:
   // A position in a form whose column is not ignored.
-  struct watched_place {
+  struct watched_position {
     std::uint32_t place;
-    judged_column* values;
+    classified_column* values;
     std::uint32_t* next;      // The index of the column's next value.
     std::uint32_t value = 0;  // The index of the current line's value.
   };
   struct block_form {
     std::uint32_t number = 0;         // This identifies the form across all blocks.
     const form_plan* plan = nullptr;  // This is null if the form's lines have no outline.
-    std::vector<watched_place> watched = {};
-    const watched_place* passed = nullptr;
+    std::vector<watched_position> watched = {};
+    const watched_position* passed = nullptr;
   };
 
   block_form find_form(std::size_t form, const columns::reader& block);
-  bool is_kept(const watched_place& w, bool passes_text) const;
+  bool is_kept(const watched_position& w, bool passes_text) const;
   result<> read_columns(columns::reader& block);
   void watch(std::size_t form, std::uint64_t code_limit);
 
   const bool passes_number_;
-  value_judge judge_;
+  value_classifier judge_;
   form_planner planner_;
   value_dictionary known_forms_;
   std::deque<std::optional<form_plan>> plans_;  // There is one for each known form.
@@ -74,8 +74,8 @@ class block_outlines {
   // The remaining members describe the current block.
   added_forms lines_;
   std::vector<block_form> forms_;
-  std::deque<judged_column> judged_;       // Some entries may be spares for reuse.
-  std::vector<judged_column*> of_column_;  // An entry is null if the column is ignored.
+  std::deque<classified_column> judged_;       // Some entries may be spares for reuse.
+  std::vector<classified_column*> of_column_;  // An entry is null if the column is ignored.
   std::vector<std::uint32_t> next_value_;  // The index of each column's next value.
   std::uint32_t next_line_ = 0;
   std::size_t form_ = 0;  // The form of the current line.

@@ -7,10 +7,10 @@
 
 namespace oklog {
 
-using columns::form_piece;
+using columns::form_fragment;
 using columns::value_kind;
 
-std::optional<form_plan> form_planner::plan(std::span<const form_piece> pieces,
+std::optional<form_plan> form_planner::plan(std::span<const form_fragment> pieces,
                                             std::span<const columns::column_info> columns,
                                             const added_part& added) {
   pieces_ = pieces;
@@ -18,8 +18,8 @@ std::optional<form_plan> form_planner::plan(std::span<const form_piece> pieces,
   added_ = added;
   passed_.clear();
   plan_ = {};
-  for (const form_piece& piece : pieces) {
-    if (piece.column == form_piece::no_column) break;
+  for (const form_fragment& piece : pieces) {
+    if (piece.column == form_fragment::no_column) break;
     if (columns[piece.column].kind == value_kind::line) return std::nullopt;
     plan_.places.emplace_back();
   }
@@ -49,7 +49,7 @@ void form_planner::turn_to(side wanted) {
     for (const char c : pieces_[place].literal) {
       if (takes_next()) outline_ += c;
     }
-    if (pieces_[place].column == form_piece::no_column || !takes_next()) continue;
+    if (pieces_[place].column == form_fragment::no_column || !takes_next()) continue;
     places_.push_back(place);
     offsets_.push_back(outline_.size());
     outline_ += '0';

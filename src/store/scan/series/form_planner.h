@@ -12,7 +12,7 @@
 #include "oklog/columns/line_forms.h"
 #include "oklog/query/json_object.h"
 #include "oklog/record/added_part.h"
-#include "store/scan/series/value_judge.h"
+#include "store/scan/series/value_classifier.h"
 
 namespace oklog {
 
@@ -32,11 +32,11 @@ struct form_plan {
 class form_planner {
  public:
   // Both arguments must outlive this object.
-  form_planner(const line_reading& reading, value_judge& judge)
+  form_planner(const line_reading& reading, value_classifier& judge)
       : reading_(reading), judge_(judge) {}
 
   // Returns nullopt if lines of this form have no outline. For `added`, see added_forms.h.
-  std::optional<form_plan> plan(std::span<const columns::form_piece> pieces,
+  std::optional<form_plan> plan(std::span<const columns::form_fragment> pieces,
                                 std::span<const columns::column_info> columns,
                                 const added_part& added);
 
@@ -62,10 +62,10 @@ class form_planner {
   std::pair<std::size_t, std::size_t> places_between(std::size_t begin, std::size_t end) const;
 
   const line_reading& reading_;
-  value_judge& judge_;
+  value_classifier& judge_;
   json_object json_;
   // These members describe the current form.
-  std::span<const columns::form_piece> pieces_;
+  std::span<const columns::form_fragment> pieces_;
   std::span<const columns::column_info> columns_;
   added_part added_;
   std::vector<std::size_t> passed_;  // The places that may supply line_reading::passed.

@@ -1,4 +1,5 @@
-// Computes the sample of each outline (see value_judge.h) once for all blocks. Not thread-safe.
+// Computes the sample of each outline (see value_classifier.h) once for all blocks. Not
+// thread-safe.
 #pragma once
 
 #include <cstdint>

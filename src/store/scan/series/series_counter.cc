@@ -128,7 +128,7 @@ inline std::uint32_t series_counter::sample_number(const wanted_runs::run& run, 
 
 void series_counter::find_groups() {
   struct open_group {
-    std::uint32_t span = span_cursor::no_span;
+    std::uint32_t span = interval_cursor::no_span;
     std::uint32_t number = 0;
   };
   std::vector<open_group> open(runs_.streams().size() * line_levels);

@@ -28,7 +28,7 @@ bool wanted_runs::find(const block_columns& ids, const key_range& range) {
     if (r.count > 1 && spans_.span_of(ulid::make(r.ms, r.stream, r.seq + r.count - 1)) != span) {
       return false;
     }
-    if (span == span_cursor::no_span) continue;
+    if (span == interval_cursor::no_span) continue;
     const std::uint32_t number = numbers_.add(origin_key(r));
     if (number == examples_.runs.size()) examples_.runs.push_back(r);
     *out++ = {first_line, r.count, span, number};
@@ -60,7 +60,7 @@ result<bool> wanted_runs::find_packed(std::string_view head, const block_ref& re
   for (std::size_t i = 0; i < ends.size(); ++i) {
     const std::uint32_t begin = i > 0 ? ends[i - 1] : 0;
     const std::uint32_t span = spans_.span_of(i > 0 ? edges[i - 1] : ref.min.ms());
-    if (span != span_cursor::no_span && begin < ends[i])
+    if (span != interval_cursor::no_span && begin < ends[i])
       runs_[size_++] = {begin, ends[i] - begin, span, 0};
   }
   return true;

@@ -5,7 +5,7 @@
 #include <span>
 #include <vector>
 
-#include "oklog/query/span_cursor.h"
+#include "oklog/query/interval_cursor.h"
 #include "store/scan/scan_labels.h"
 #include "store/scan/scan_run.h"
 #include "store/scan/series/key_numbers.h"
@@ -53,7 +53,7 @@ class wanted_runs {
   result<> split_by_stream();
 
   const series_axis& axis_;
-  span_cursor spans_;
+  interval_cursor spans_;
   std::string_view packed_head_;  // If this is not empty, a run may mix lines of several streams.
   const stream_labels* labels_ = nullptr;
   key_numbers numbers_;

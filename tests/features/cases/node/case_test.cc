@@ -470,22 +470,22 @@ TEST_CASE(
   addition.missing.assign(11, std::string(300, '"'));
   const auto documents = node::addition_documents("leak", addition, files);
   REQUIRE(documents.size() == 3);
-  document::shelf shelf;
-  const auto put = [&shelf](const std::string& name, const std::string& text) {
+  document::document_set document_set;
+  const auto put = [&document_set](const std::string& name, const std::string& text) {
     document::edition e;
     e.text = text;
-    REQUIRE(shelf.write({node::case_kind, name}, e, ulid{1, shelf.size()}));
+    REQUIRE(document_set.write({node::case_kind, name}, e, ulid{1, document_set.size()}));
   };
   for (const auto& [name, text] : documents) {
     put(name, text);
-    const node::case_ledger ledger = node::read_case_ledger(shelf);
-    CHECK(ledger.open.at("leak").gaps.empty() == (shelf.size() == 3));
+    const node::case_ledger ledger = node::read_case_ledger(document_set);
+    CHECK(ledger.open.at("leak").gaps.empty() == (document_set.size() == 3));
     CHECK(ledger.open.at("leak").additions.size() == 1);
   }
-  CHECK(node::read_case_ledger(shelf).needed.size() == 450);
+  CHECK(node::read_case_ledger(document_set).needed.size() == 450);
   put("newer", R"({"format":2})");
-  CHECK(node::read_case_ledger(shelf).has_unreadable);
-  CHECK_FALSE(node::read_case_ledger(shelf).open.at("leak").gaps.empty());
+  CHECK(node::read_case_ledger(document_set).has_unreadable);
+  CHECK_FALSE(node::read_case_ledger(document_set).open.at("leak").gaps.empty());
 }
 
 }  // namespace oklog::node_test

@@ -145,7 +145,7 @@ TEST_CASE("K36: a rule from a newer version drops nothing and is reported in the
   dropping_nodes c(1);
   c.start_all();
   c.stop(0);
-  document::shelf all;
+  document::document_set all;
   document::edition rule;
   rule.text = R"({"periods":[{"from_ms":1,"to_ms":281474976710655,"except":"errors"}]})";
   REQUIRE(all.write({"drop", "quiet"}, rule, ulid::lowest(1)));

@@ -50,7 +50,7 @@ class copies_cluster : public erasure_cluster {
   }
   std::string obstacles(const ulid& id, std::size_t i = 0) {
     std::string all;
-    for (const api::place_receipt& node : receipt(id, i).nodes) {
+    for (const api::location_receipt& node : receipt(id, i).nodes) {
       for (const std::string& sentence : node.obstacles) all.append(sentence).append("\n");
     }
     return all;

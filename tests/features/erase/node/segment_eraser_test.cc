@@ -42,7 +42,7 @@ bool reaches_a_segment(erasure_cluster& c, const std::string& text) {
 
 std::string receipt_of_node(erasure_cluster& c, const ulid& id, std::size_t i) {
   std::string obstacles;
-  for (const api::place_receipt& place : c.receipt(id).nodes) {
+  for (const api::location_receipt& place : c.receipt(id).nodes) {
     if (format(place.node) != c.id(i)) continue;
     for (const std::string& obstacle : place.obstacles) obstacles += obstacle;
   }

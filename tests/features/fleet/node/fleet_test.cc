@@ -42,7 +42,7 @@ struct fleet_nodes : whole_nodes {
     world.run_until([this] { return polls.size() == 0; }, 1min);
   }
 
-  using told = result<api::agent_answer>;
+  using told = result<api::agent_report_response>;
 
   // Starts the nodes, and waits until they have synchronized and accept reports from agents.
   void start_fleet() {
@@ -464,8 +464,8 @@ TEST_CASE("fleet: any node can preview which agents a change would affect, witho
   change.agents["db1"].add = {"web"};
   const auto reach = c.world.run(api::ask_reach(http::client(c.client_env()), c.url(1), change));
   REQUIRE(reach);
-  const fleet::input_reach::affected_agent db1{"db1", fleet::effect::begins};
-  CHECK(*reach == fleet::fleet_reach{{"nginx", {"db1", "web1"}, {}, {db1}}});
+  const fleet::input_preview::affected_agent db1{"db1", fleet::effect::begins};
+  CHECK(*reach == fleet::fleet_preview{{"nginx", {"db1", "web1"}, {}, {db1}}});
   CHECK(c.get(1, "/documents/_reach") == now);
   CHECK(c.post(1, "/documents/_reach", R"({"inputs":7})") == 400);
 }

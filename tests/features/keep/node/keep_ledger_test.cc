@@ -19,17 +19,17 @@ struct ledger_bench {
   void write_text(const std::string& topic, const std::string& text) {
     const document::title of = rule_title(topic);
     document::edition next;
-    if (const document::edition* const now = shelf.find(of)) next.before = now->at;
+    if (const document::edition* const now = document_set.find(of)) next.before = now->at;
     next.deleted = text.empty();
     next.text = text;
-    REQUIRE(shelf.write(of, next, ulid{1, ++ids}));
+    REQUIRE(document_set.write(of, next, ulid{1, ++ids}));
   }
   void write(const std::string& topic, const std::optional<keep_time>& rule) {
     write_text(topic, rule ? rule_text({topic, *rule}) : "");
   }
   void set(const std::string& topic, const std::optional<keep_time>& rule) {
     write(topic, rule);
-    REQUIRE(ledger.learn(shelf));
+    REQUIRE(ledger.learn(document_set));
   }
   keep_time after(duration d, const std::string& topic) {
     ledger.advance(d);
@@ -38,11 +38,11 @@ struct ledger_bench {
   void restart() {
     rule_ledger next(ledger_default, ledger_delay);
     REQUIRE(next.load(ledger.to_json()));
-    next.learn(shelf);
+    next.learn(document_set);
     ledger = next;
   }
 
-  document::shelf shelf;
+  document::document_set document_set;
   rule_ledger ledger{ledger_default, ledger_delay};
   std::uint64_t ids = 0;
 };
@@ -148,13 +148,13 @@ TEST_CASE(
   const std::vector<api::rule_state> long_known = b.ledger.states();
   rule_ledger newcomer(ledger_default, ledger_delay);
   SECTION("the other store has the same version of the rule") {
-    newcomer.learn(b.shelf);
+    newcomer.learn(b.document_set);
     newcomer.catch_up(long_known);
     CHECK(newcomer.in_force() == b.ledger.in_force());
   }
   SECTION("the other store has an older version of the rule") {
     b.write("debug", keep_time{1h, {}});
-    newcomer.learn(b.shelf);
+    newcomer.learn(b.document_set);
     newcomer.catch_up(long_known);
     CHECK(newcomer.in_force().of("debug") == ledger_default);
   }
@@ -167,9 +167,9 @@ TEST_CASE(
   const keep_time audit{90 * ledger_day, 730 * ledger_day};
   b.set("audit", audit);
   b.write_text("audit", R"({"topic":"audit","disk":"forever"})");
-  CHECK_FALSE(b.ledger.learn(b.shelf));
+  CHECK_FALSE(b.ledger.learn(b.document_set));
   CHECK(b.ledger.unreadable() == std::vector<std::string>{"audit"});
-  CHECK_FALSE(b.ledger.learn(document::shelf()));
+  CHECK_FALSE(b.ledger.learn(document::document_set()));
   CHECK(b.after(2 * ledger_day, "audit") == audit);
   CHECK_FALSE(b.ledger.load(R"({"rules":{"audit":{"topic":"audit"}}})"));
   CHECK(b.after({}, "audit") == audit);
@@ -187,7 +187,7 @@ TEST_CASE("B10: a shorter retention period never takes effect early, despite edi
   duration now{};
   for (int i = 0; i < 300; ++i) {
     std::optional<keep_time> rule = keep_time{1h * (1 + random() % 400), 24h * (random() % 800)};
-    if (random() % 8 == 0 && b.shelf.find(rule_title("t")) != nullptr) rule.reset();
+    if (random() % 8 == 0 && b.document_set.find(rule_title("t")) != nullptr) rule.reset();
     b.set("t", rule);
     all.back().replaced_at = now;
     all.push_back({rule.value_or(ledger_default), std::nullopt});

@@ -258,7 +258,7 @@ TEST_CASE(
     "keep: shortening retention is blocked only by alerts, outputs and agents that need the older "
     "lines",
     "[node]") {
-  document::shelf all;
+  document::document_set all;
   api::standing_report states;
   const auto add = [&](const char* kind, const char* name, const std::string& text,
                        const char* state = "running", duration behind = {}) {

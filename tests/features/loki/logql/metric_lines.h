@@ -51,7 +51,7 @@ class metric_lines {
     std::vector<const series_table*> pointers;
     tables.reserve(plan.questions().size());
     pointers.reserve(plan.questions().size());
-    for (const sample_question& q : plan.questions()) {
+    for (const sample_request& q : plan.questions()) {
       TRY_LET(series_table table, answer(q));
       pointers.push_back(&tables.emplace_back(std::move(table)));
     }
@@ -73,9 +73,9 @@ class metric_lines {
     std::string text;
   };
 
-  result<series_table> answer(const sample_question& q) const {
+  result<series_table> answer(const sample_request& q) const {
     TRY_LET(series_table table, sample_half(q, 0));
-    TRY_LET(const sample_question received, parse_question(to_text(q)));
+    TRY_LET(const sample_request received, parse_saved_query(to_text(q)));
     TRY_LET(const series_table remote, sample_half(received, 1));
     std::string packed;
     remote.pack(packed);
@@ -86,7 +86,7 @@ class metric_lines {
     return table;
   }
 
-  result<series_table> sample_half(const sample_question& q, std::size_t first) const {
+  result<series_table> sample_half(const sample_request& q, std::size_t first) const {
     TRY_LET(sampler made, sampler::make(q, {}, 0));
     sampler_run run(std::move(made));
     series_table table(q.needs);

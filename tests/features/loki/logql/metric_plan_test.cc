@@ -14,7 +14,7 @@ using Catch::Matchers::StartsWith;
 
 namespace {
 
-sample_question only_question(std::string_view query, const evaluation_times& times = {}) {
+sample_request only_question(std::string_view query, const evaluation_times& times = {}) {
   const metric_plan plan = plan_metric(query, times).value();
   REQUIRE(plan.questions().size() == 1);
   return plan.questions()[0];
@@ -102,15 +102,15 @@ TEST_CASE("metric plan: a repeated subquery is run only once") {
 }
 
 TEST_CASE("metric plan: a subquery round-trips through text, and invalid text is rejected") {
-  const sample_question q = only_question(
+  const sample_request q = only_question(
       R"(sum without (x) (bytes_rate({a="b"} |= "c" [90s] offset 1s)))", {-5, 200'000, 60'000});
-  const sample_question received = parse_question(to_text(q)).value();
+  const sample_request received = parse_saved_query(to_text(q)).value();
   CHECK(to_text(received) == to_text(q));
   CHECK(received.axis == q.axis);
   CHECK(received.needs == q.needs);
   for (const char* text : {"", "0 0 0 0", R"(0 0 0 0 {a="b"})", "0 0 0 0 vector(1)",
                            R"(0 0 0 -1 rate({a="b"}[1m]))", R"(0 99999 1 0 rate({a="b"}[1m]))"}) {
-    CHECK_FALSE(parse_question(text));
+    CHECK_FALSE(parse_saved_query(text));
   }
 }
 
@@ -162,7 +162,7 @@ TEST_CASE(
 TEST_CASE("metric plan: a query with too many points is rejected before aggregation starts") {
   const metric_plan plan =
       plan_metric(R"(topk(1, count_over_time({a="b"}[1d])))", {0, 10'999, 1}).value();
-  const sample_question& q = plan.questions()[0];
+  const sample_request& q = plan.questions()[0];
   series_table table(q.needs);
   for (int id = 0; id < 46'000; ++id) {
     table.add(table.series_of(key_with_id(id)), *q.axis.span_of(0), 0, 1);
@@ -179,7 +179,7 @@ TEST_CASE("metric plan: a query with a long range window can be evaluated at 11,
       {R"(quantile_over_time(0.5, {a="b"} | unwrap v [1h]))", 5499.5},
   }));
   const metric_plan plan = plan_metric(query, {0, 10'999, 1}).value();
-  const sample_question& q = plan.questions()[0];
+  const sample_request& q = plan.questions()[0];
   series_table table(q.needs);
   for (int id = 0; id < 3; ++id) {
     const std::uint32_t number = table.series_of(key_with_id(id));

@@ -39,7 +39,7 @@ stream_list list_selected(const listed_texts& selectors, std::vector<std::string
 }
 
 // `{app="pay"} 99:18 250:36; ...`
-std::string volumes_as_text(std::string_view selector, volume_question q = {}) {
+std::string volumes_as_text(std::string_view selector, volume_request q = {}) {
   q.selector = *parse_selector(selector);
   if (q.limit == 0) q.limit = 100;
   q.axis = {0, 100, 3};

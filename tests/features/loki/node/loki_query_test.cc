@@ -19,22 +19,22 @@ using url_parameters = std::vector<http::parameter>;
 
 // Records each request and responds with 204.
 struct noting_services final : log_service, metric_service {
-  env::awaitable<result<>> answer_logs(const log_question& q, http::responder& out) override {
+  env::awaitable<result<>> answer_logs(const log_query_request& q, http::responder& out) override {
     logs = q;
     return out.send(204, "");
   }
-  env::awaitable<result<>> tail(const tail_question& q, const http::request&,
+  env::awaitable<result<>> tail(const tail_request& q, const http::request&,
                                 http::responder& out) override {
     tailed = q;
     return out.send(204, "");
   }
-  env::awaitable<result<>> answer_metric(const metric_question& q, http::responder& out) override {
+  env::awaitable<result<>> answer_metric(const metric_request& q, http::responder& out) override {
     times = q.times;
     return out.send(204, "");
   }
 
-  log_question logs;
-  tail_question tailed;
+  log_query_request logs;
+  tail_request tailed;
   logql::evaluation_times times;
 };
 
@@ -202,7 +202,7 @@ TEST_CASE("Loki answers: missing data is reported as warnings alongside the resu
   covered.missing = {{gap_kind::node_failed, "n2 did not answer"}};
   CHECK(warnings_of(covered).empty());
   covered.state = coverage_state::partial;
-  answer_cost cost{{}, 500ms, 3};
+  response_cost cost{{}, 500ms, 3};
   cost.stats.text_bytes = 100;
   cost.stats.records_matched = 4;
   CHECK(result_answer(R"("result":[])", cost, warnings_of(covered)) ==

@@ -95,7 +95,7 @@ class lines_over_api final : public node::rule_source {
     while (true) {
       CO_TRY_LET(auto piece, co_await stream.next());
       if (!piece) co_return result<>{};
-      const node::rule_piece whole{std::move(*piece), ""};
+      const node::rule_chunk whole{std::move(*piece), ""};
       CO_TRY(co_await take(whole));
     }
   }

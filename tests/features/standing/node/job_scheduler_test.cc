@@ -196,7 +196,7 @@ void job_nodes::leave(std::size_t i) {
 document::version job_nodes::write(std::size_t i, const std::string& name,
                                    const std::string& text) {
   const document::title of{"transfer", name};
-  const document::edition* const now = parts_[i]->documents.shelf().find(of);
+  const document::edition* const now = parts_[i]->documents.document_set().find(of);
   const document::version before = now == nullptr ? document::version{} : now->at;
   const auto done =
       world.run(api::write_document(http::client(client.env()), url(i), of, text, before));
@@ -207,7 +207,7 @@ document::version job_nodes::write(std::size_t i, const std::string& name,
 
 void job_nodes::remove(std::size_t i, const std::string& name) {
   const document::title of{"transfer", name};
-  const document::version at = parts_[i]->documents.shelf().find(of)->at;
+  const document::version at = parts_[i]->documents.document_set().find(of)->at;
   const auto done = world.run(api::delete_document(http::client(client.env()), url(i), of, at));
   REQUIRE(done.has_value());
 }
@@ -380,7 +380,7 @@ TEST_CASE("job scheduler: a node of an older version gets no jobs and does not b
   c.tell();
   c.world.run_for(1min);
   c.write(1, "late", "{}");
-  CHECK(c[0].documents.shelf().digest() == c[1].documents.shelf().digest());
+  CHECK(c[0].documents.document_set().digest() == c[1].documents.document_set().digest());
 }
 
 TEST_CASE("K30: a job that uses search= never moves to an older node, and keeps its state") {
@@ -399,7 +399,7 @@ TEST_CASE("K30: a job that uses search= never moves to an older node, and keeps 
   }
   c.write(newest, "plain", R"({"question":"q=a"})");
   c.world.run_for(30s);
-  const document::shelf before = c[newest].documents.shelf();
+  const document::document_set before = c[newest].documents.document_set();
   std::set<std::size_t> runners;
   for (const document::title& of : all) {
     CHECK(before.find(of)->text == text);
@@ -414,14 +414,14 @@ TEST_CASE("K30: a job that uses search= never moves to an older node, and keeps 
   c.world.run_for(1min);
   CHECK(c.world.run(c[newest].scheduler.hand_over(c[old].member.id, all)).empty());
   for (const document::title& of : all) {
-    const document::edition& is = *c[old].documents.shelf().find(of);
+    const document::edition& is = *c[old].documents.document_set().find(of);
     CHECK(api::is_marked(text_in(parse_json(is.text), "question")));
     CHECK(is.at.number == 2);
     CHECK(is.born == before.find(of)->born);
     CHECK(c.runners(of.name) == std::vector{newest});
     CHECK_FALSE(c.numbers.has_gap(of.name));
   }
-  CHECK(c[old].documents.shelf().find({"transfer", "plain"})->at.number == 1);
+  CHECK(c[old].documents.document_set().find({"transfer", "plain"})->at.number == 1);
 }
 
 TEST_CASE("job scheduler: the status reports a stalled job together with its error") {

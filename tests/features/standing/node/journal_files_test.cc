@@ -15,8 +15,8 @@ namespace {
 
 constexpr const char* journal_path = "/data/notes";
 
-journal_piece some_note(std::uint64_t writer, std::uint64_t number, std::string bytes) {
-  journal_piece p;
+checkpoint_entry some_note(std::uint64_t writer, std::uint64_t number, std::string bytes) {
+  checkpoint_entry p;
   p.id = piece_id(writer, number);
   p.bytes = std::move(bytes);
   return p;
@@ -26,7 +26,7 @@ std::set<std::string> texts_of_journal(journal_files& j) {
   const auto read = j.read();
   REQUIRE(read);
   std::set<std::string> out;
-  for (const journal_piece& p : *read) out.insert(p.bytes);
+  for (const checkpoint_entry& p : *read) out.insert(p.bytes);
   return out;
 }
 
@@ -41,7 +41,7 @@ struct journal_run {
   std::size_t states = 0;
 
   void add(const std::string& letters) {
-    std::vector<journal_piece> pieces;
+    std::vector<checkpoint_entry> pieces;
     for (const char c : letters) pieces.push_back(some_note(1, ++number, std::string(1, c)));
     sent.insert(letters.begin(), letters.end());
     const auto added = journal.append(std::move(pieces));
@@ -50,7 +50,7 @@ struct journal_run {
   }
 
   void replace() {
-    std::vector<journal_piece> one(1);
+    std::vector<checkpoint_entry> one(1);
     one[0] = some_note(1, ++number, std::string(confirmed.begin(), confirmed.end()));
     one[0].holds = journal.known().encode();
     const auto added = journal.append(std::move(one));
@@ -128,8 +128,8 @@ TEST_CASE("Journal entries that a snapshot has replaced are removed permanently"
   REQUIRE(j.open());
   REQUIRE(j.append({some_note(1, 1, "a"), some_note(2, 1, "b")}));
   REQUIRE(j.append({some_note(1, 1, "a")}));  // This entry already exists.
-  journal_piece whole = some_note(3, 1, "whole");
-  piece_set others;
+  checkpoint_entry whole = some_note(3, 1, "whole");
+  checkpoint_id_set others;
   others.add(piece_id(1, 1));
   others.add(piece_id(1, 2));
   whole.holds = others.encode();

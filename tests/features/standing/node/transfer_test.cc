@@ -66,7 +66,7 @@ class running_transfer {
     life_->kept = node::open_local_journal(on_.env(), "/state");
     node::reading what;
     what.node = api_;
-    what.question = standing::without_own_audit(api::parse_question(question).value());
+    what.question = standing::without_own_audit(api::parse_saved_query(question).value());
     what.name = question;
     what.from_ms = static_cast<std::uint64_t>(from_);
     what.to_ms = to_ms;

@@ -35,7 +35,7 @@ std::uint64_t layout_of_line(std::string_view line) {
 }
 
 // Examples are truncated at a character boundary, and a character has up to four bytes.
-bool example_may_be_cut(const shape_row& row) {
+bool example_may_be_cut(const pattern_count_row& row) {
   return row.example.size() + 4 > example_bytes_max;
 }
 
@@ -48,23 +48,23 @@ std::string with_unknown_rest(std::string_view beginning) {
 
 pattern_sampler::pattern_sampler(shape_table shapes) {
   shapes.merge_families();
-  std::vector<const shape_row*> rows;
-  for (const shape_row& row : shapes.rows()) {
+  std::vector<const pattern_count_row*> rows;
+  for (const pattern_count_row& row : shapes.rows()) {
     if (!row.text.empty()) rows.push_back(&row);  // Blank lines have no pattern.
   }
-  std::ranges::sort(rows, [](const shape_row* a, const shape_row* b) {
+  std::ranges::sort(rows, [](const pattern_count_row* a, const pattern_count_row* b) {
     return std::tie(b->lines, a->text, a->id) < std::tie(a->lines, b->text, b->id);
   });
   for (; rows.size() > counted_patterns_max; rows.pop_back()) omitted_lines_ += rows.back()->lines;
   shapes_.reserve(rows.size());
-  for (const shape_row* row : rows) {
+  for (const pattern_count_row* row : rows) {
     by_id_.emplace(row->id, shapes_.size());
     if (row->id.is_family()) families_.add(row->id);
     shapes_.push_back({*row});
   }
 }
 
-pattern_sampler::sampled_shape* pattern_sampler::find(std::string_view shape) {
+pattern_sampler::sampled_pattern* pattern_sampler::find(std::string_view shape) {
   if (const auto at = by_id_.find(id_of_shape(shape)); at != by_id_.end()) {
     return &shapes_[at->second];
   }
@@ -73,13 +73,13 @@ pattern_sampler::sampled_shape* pattern_sampler::find(std::string_view shape) {
 }
 
 // A table that became full may have formed other families, which are matched by their examples.
-pattern_sampler::sampled_shape* pattern_sampler::find(const shape_row& row) {
+pattern_sampler::sampled_pattern* pattern_sampler::find(const pattern_count_row& row) {
   if (const auto at = by_id_.find(row.id); at != by_id_.end()) return &shapes_[at->second];
   return find(row.id.is_family() ? reader_.shape(row.example).text : std::string_view(row.text));
 }
 
-void pattern_sampler::sampled_shape::count(std::string_view level, std::size_t span,
-                                           std::uint64_t more) {
+void pattern_sampler::sampled_pattern::count(std::string_view level, std::size_t span,
+                                             std::uint64_t more) {
   auto at = counts_by_level.find(level);
   if (at == counts_by_level.end()) {
     if (counts_by_level.size() == pattern_levels_max) return;
@@ -91,26 +91,26 @@ void pattern_sampler::sampled_shape::count(std::string_view level, std::size_t s
 
 void pattern_sampler::assign_level(std::string_view level, const record_view& r,
                                    std::uint32_t span) {
-  if (sampled_shape* const shape = find(reader_.shape(r.text).text)) shape->count(level, span, 1);
+  if (sampled_pattern* const shape = find(reader_.shape(r.text).text)) shape->count(level, span, 1);
 }
 
 void pattern_sampler::assign_level(std::string_view level, const shape_table& lines) {
-  for (const shape_row& row : lines.rows()) {
-    sampled_shape* const shape = find(row);
+  for (const pattern_count_row& row : lines.rows()) {
+    sampled_pattern* const shape = find(row);
     if (shape == nullptr) continue;
     for (std::size_t i = 0; i < row.counts.size(); ++i) shape->count(level, i, row.counts[i]);
   }
 }
 
 bool pattern_sampler::may_have_level(line_level level) const {
-  return std::ranges::any_of(shapes_, [level](const sampled_shape& s) {
+  return std::ranges::any_of(shapes_, [level](const sampled_pattern& s) {
     return s.row.level >= level && s.lines_with_level < s.row.lines;
   });
 }
 
 void pattern_sampler::add(const record_view& r) {
   saw_metadata_ = saw_metadata_ || !r.added.empty();
-  sampled_shape* const shape = find(reader_.shape(r.text).text);
+  sampled_pattern* const shape = find(reader_.shape(r.text).text);
   if (shape == nullptr) return;
   if (shape->lines.size() >= sampled_lines_max || shape->bytes >= sampled_bytes_max) return;
   const std::string_view whole = bare_line(r, room_);
@@ -122,7 +122,7 @@ void pattern_sampler::add(const record_view& r) {
 
 std::vector<ulid> pattern_sampler::wanted_lines() const {
   std::vector<ulid> ids;
-  for (const sampled_shape& s : shapes_) {
+  for (const sampled_pattern& s : shapes_) {
     if (s.lines.empty() && (saw_metadata_ || example_may_be_cut(s.row))) ids.push_back(s.row.last);
   }
   return ids;
@@ -143,7 +143,7 @@ std::vector<counted_pattern> pattern_sampler::patterns() const {
     pattern.lines += lines;
     for (std::size_t i = 0; i < counts.size(); ++i) pattern.counts[i] += counts[i];
   };
-  for (const sampled_shape& s : shapes_) {
+  for (const sampled_pattern& s : shapes_) {
     const std::string example =
         example_may_be_cut(s.row) ? with_unknown_rest(s.row.example) : s.row.example;
     if (s.lines.empty() && example.empty()) continue;

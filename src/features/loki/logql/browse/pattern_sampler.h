@@ -48,8 +48,8 @@ class pattern_sampler {
   std::uint64_t omitted_lines() const { return omitted_lines_; }
 
  private:
-  struct sampled_shape {
-    shape_row row;
+  struct sampled_pattern {
+    pattern_count_row row;
     std::vector<std::string> lines = {};  // Without their metadata.
     std::unordered_set<std::uint64_t> layouts = {};
     std::size_t bytes = 0;
@@ -58,10 +58,10 @@ class pattern_sampler {
 
     void count(std::string_view level, std::size_t span, std::uint64_t more);
   };
-  sampled_shape* find(std::string_view shape);
-  sampled_shape* find(const shape_row& row);
+  sampled_pattern* find(std::string_view shape);
+  sampled_pattern* find(const pattern_count_row& row);
 
-  std::vector<sampled_shape> shapes_;  // The most frequent come first.
+  std::vector<sampled_pattern> shapes_;  // The most frequent come first.
   std::unordered_map<pattern_id, std::size_t, pattern_id_hash> by_id_;
   family_set families_;
   field_reader reader_;

@@ -21,22 +21,22 @@ struct volume_group {
 };
 using volume_groups = std::map<label_list, volume_group>;
 
-bool selector_names(const volume_question& q, std::string_view name) {
+bool selector_names(const volume_request& q, std::string_view name) {
   return std::ranges::any_of(q.selector, [name](const label_matcher& m) { return m.name == name; });
 }
 
-bool has_volume_targets(const label_list& stream, const volume_question& q) {
+bool has_volume_targets(const label_list& stream, const volume_request& q) {
   return std::ranges::all_of(q.targets, [&](const std::string& name) {
     return selector_names(q, name) || !value_in(stream, name).empty();
   });
 }
 
-bool groups_volume_by(const volume_question& q, std::string_view name) {
+bool groups_volume_by(const volume_request& q, std::string_view name) {
   if (!q.targets.empty()) return std::ranges::find(q.targets, name) != q.targets.end();
   return q.by_names || q.selector.empty() || selector_names(q, name);
 }
 
-volume_groups group_volumes(const stream_list& streams, const volume_question& q) {
+volume_groups group_volumes(const stream_list& streams, const volume_request& q) {
   volume_groups groups;
   const auto add = [&groups](label_list key, const stream_costs::spans& spans) {
     volume_group& group = groups[std::move(key)];
@@ -59,14 +59,14 @@ volume_groups group_volumes(const stream_list& streams, const volume_question& q
   return groups;
 }
 
-std::int64_t volume_time(const volume_question& q, std::uint32_t span) {
+std::int64_t volume_time(const volume_request& q, std::uint32_t span) {
   if (span + 1 >= q.axis.buckets) return q.end_ms;
   return static_cast<std::int64_t>(q.axis.begin_ms + (span + 1ULL) * q.axis.width_ms - 1);
 }
 
 }  // namespace
 
-metric_result volumes_of(const stream_list& streams, const volume_question& q) {
+metric_result volumes_of(const stream_list& streams, const volume_request& q) {
   const volume_groups groups = group_volumes(streams, q);
   std::vector<const volume_groups::value_type*> largest;
   largest.reserve(groups.size());

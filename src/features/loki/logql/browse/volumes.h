@@ -11,7 +11,7 @@
 
 namespace oklog::logql {
 
-struct volume_question {
+struct volume_request {
   std::vector<label_matcher> selector = {};
   // The labels to group by. The default is the selector's labels, or all labels if it is empty. A
   // stream is counted only if it has every target label that the selector does not mention.
@@ -25,6 +25,6 @@ struct volume_question {
 
 // Returns the largest groups first. Each point is timestamped with the last millisecond of its time
 // bucket. As in Loki, the result is a vector unless some group has more than one point.
-metric_result volumes_of(const stream_list& streams, const volume_question& q);
+metric_result volumes_of(const stream_list& streams, const volume_request& q);
 
 }  // namespace oklog::logql

@@ -35,7 +35,7 @@ class engine_sampler final : public series_sampler {
 
 class engine_question final : public series_question {
  public:
-  engine_question(sampler s, question_context context)
+  engine_question(sampler s, request_context context)
       : sampler_(std::move(s)), context_(std::move(context)), reading_(reading_of(sampler_)) {}
 
   std::string text() const override {
@@ -85,13 +85,13 @@ class engine_question final : public series_question {
   }
 
   const sampler sampler_;
-  const question_context context_;
+  const request_context context_;
   const line_reading reading_;
 };
 
 }  // namespace
 
-result<series_question_ptr> make_series_question(const sample_question& q, question_context context,
+result<series_question_ptr> make_series_question(const sample_request& q, request_context context,
                                                  const zone_finder& zones) {
   TRY_LET(sampler s, sampler::make(q, context.tenants, context.now_ns, zones, context.formats));
   return series_question_ptr(std::make_shared<engine_question>(std::move(s), std::move(context)));
@@ -105,11 +105,11 @@ result<series_question_ptr> parse_series_question(std::string_view text,
   if (!now_ns || (head != "0" && head != "1")) {
     return fail(errc::invalid, "the first line of the query must be RULES,NOW_NS,MAY_CUT");
   }
-  question_context context{.now_ns = *now_ns, .may_cut = head == "1", .formats = formats};
+  request_context context{.now_ns = *now_ns, .may_cut = head == "1", .formats = formats};
   for (std::string_view tenants = take_until(text, '\n'); !tenants.empty();) {
     context.tenants.emplace_back(take_until(tenants, '|'));
   }
-  TRY_LET(const sample_question q, parse_question(text));
+  TRY_LET(const sample_request q, parse_saved_query(text));
   auto made = make_series_question(q, std::move(context));
   return made ? *made : nullptr;
 }

@@ -5,8 +5,8 @@
 
 #include "features/loki/logql/metrics/aggregation_source.h"
 #include "features/loki/logql/metrics/arithmetic.h"
+#include "features/loki/logql/metrics/metric_subquery.h"
 #include "features/loki/logql/metrics/operator_source.h"
-#include "features/loki/logql/metrics/question_part.h"
 #include "features/loki/logql/metrics/range_source.h"
 #include "features/loki/logql/metrics/replacement_source.h"
 #include "features/loki/logql/metrics/result_collector.h"
@@ -20,11 +20,11 @@ namespace {
 
 // The facts that one pass over the syntax tree collects.
 struct query_outline {
-  std::vector<question_part> parts;
+  std::vector<metric_subquery> parts;
   bool sorts = false;
 
   void add(const metric& m) {
-    if (const std::optional<question_part> part = as_question_part(m)) {
+    if (const std::optional<metric_subquery> part = as_question_part(m)) {
       parts.push_back(*part);
     } else if (const auto* aggregation = std::get_if<vector_aggregation>(&m.is)) {
       sorts =
@@ -52,17 +52,18 @@ class constant_source final : public vector_source {
   double value_;
 };
 
-using question_numbers = std::map<const range_aggregation*, std::size_t>;
+using subquery_numbers = std::map<const range_aggregation*, std::size_t>;
 
 // Builds a `vector_source` for each node of the syntax tree.
 struct source_builder {
   evaluation& e;
-  const std::vector<sample_question>& questions;
-  const question_numbers& numbers;
+  const std::vector<sample_request>& questions;
+  const subquery_numbers& numbers;
   std::span<const series_table* const> tables;
 
   result<source_ptr> build(const metric& m) const {
-    if (const std::optional<question_part> part = as_question_part(m)) return (*this)(*part->range);
+    if (const std::optional<metric_subquery> part = as_question_part(m))
+      return (*this)(*part->range);
     if (const std::optional<double> value = constant_of(m)) return (*this)(number_literal{*value});
     return std::visit(*this, m.is);
   }
@@ -116,8 +117,8 @@ struct metric_plan::parts {
   metric root;
   evaluation_times times;
   bool sorts = false;
-  std::vector<sample_question> questions;
-  question_numbers numbers;  // Maps each range aggregation in `root` to its index in `questions`.
+  std::vector<sample_request> questions;
+  subquery_numbers numbers;  // Maps each range aggregation in `root` to its index in `questions`.
 };
 
 result<metric_plan> metric_plan::make(const metric& m, const evaluation_times& times) {
@@ -133,8 +134,8 @@ result<metric_plan> metric_plan::make(const metric& m, const evaluation_times& t
   made->sorts = outline.sorts;
 
   std::map<std::string, std::size_t> known;
-  for (const question_part& part : outline.parts) {
-    sample_question q = question_for(part, made->times);
+  for (const metric_subquery& part : outline.parts) {
+    sample_request q = question_for(part, made->times);
     const auto [at, is_new] = known.try_emplace(query_text(q), made->questions.size());
     if (is_new) made->questions.push_back(std::move(q));
     made->numbers[part.range] = at->second;
@@ -147,7 +148,7 @@ result<metric_plan> metric_plan::make(const metric& m, const evaluation_times& t
   return plan;
 }
 
-const std::vector<sample_question>& metric_plan::questions() const {
+const std::vector<sample_request>& metric_plan::questions() const {
   return parts_->questions;
 }
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "features/loki/logql/metrics/sample_question.h"
+#include "features/loki/logql/metrics/sample_request.h"
 #include "features/loki/logql/stages/stream.h"
 #include "features/loki/logql/syntax/tree.h"
 #include "oklog/base/result.h"
@@ -46,7 +46,7 @@ class metric_plan {
   static result<metric_plan> make(const metric& m, const evaluation_times& times);
 
   // Returns the sample queries. Each appears once, even if the metric query repeats it.
-  const std::vector<sample_question>& questions() const;
+  const std::vector<sample_request>& questions() const;
   // `tables` holds the results of questions(), in order. Fails with errc::invalid and the message
   // that clients expect, but drops excess series instead of failing if `may_cut` is set. Fails with
   // errc::cancelled soon after another thread sets `cancelled`.

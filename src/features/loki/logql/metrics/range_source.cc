@@ -14,7 +14,7 @@ namespace {
 // precomputed as runs of steps with a constant value. There are at most two runs per cell.
 class range_source final : public vector_source {
  public:
-  range_source(evaluation& e, const range_aggregation& range, const sample_question& q)
+  range_source(evaluation& e, const range_aggregation& range, const sample_request& q)
       : vector_source(e), starting_(count_steps(q.times)) {
     const windows all(q.times, range);
     function_ = make_range_function(range, all);
@@ -37,7 +37,7 @@ class range_source final : public vector_source {
   }
 
  private:
-  struct stretch {
+  struct index_interval {
     series_number series;
     std::uint32_t end;  // The first step after the run.
     double value;
@@ -56,25 +56,25 @@ class range_source final : public vector_source {
       std::uint32_t change = function_->depends_on_step() ? w.step + 1 : steps_of(w.begin).end;
       if (w.end < cells.size()) change = std::min(change, steps_of(w.end).first);
       starting_[w.step].push_back({series, change, function_->value(w)});
-      evaluation_.use_bytes(sizeof(stretch));
+      evaluation_.use_bytes(sizeof(index_interval));
       evaluation_.use_points(change - w.step);
       w.step = change;
     }
   }
 
   result<> fill(std::uint32_t step, instant_vector& out) override {
-    std::erase_if(current_, [&](const stretch& s) { return s.end <= step; });
-    const std::vector<stretch> starting = std::move(starting_[step]);
+    std::erase_if(current_, [&](const index_interval& s) { return s.end <= step; });
+    const std::vector<index_interval> starting = std::move(starting_[step]);
     current_.insert(current_.end(), starting.begin(), starting.end());
     out.reserve(current_.size());
-    for (const stretch& s : current_) out.push_back({s.series, s.value});
+    for (const index_interval& s : current_) out.push_back({s.series, s.value});
     return {};
   }
 
   std::unique_ptr<range_function> function_;
   std::vector<step_range> steps_of_span_;
-  std::vector<std::vector<stretch>> starting_;  // The runs that start at each step.
-  std::vector<stretch> current_;
+  std::vector<std::vector<index_interval>> starting_;  // The runs that start at each step.
+  std::vector<index_interval> current_;
 };
 
 // Returns the labels that the selector mentions exactly once, and with `=`.
@@ -111,7 +111,7 @@ class absence_source final : public vector_source {
 }  // namespace
 
 result<source_ptr> make_range_source(evaluation& e, const range_aggregation& range,
-                                     const sample_question& q, const series_table& table) {
+                                     const sample_request& q, const series_table& table) {
   if (table.first_failure()) return failed_line(labels_of_key(table.first_failure()->key));
   if (table.full()) return table_too_large(table);
   auto values = std::make_unique<range_source>(e, range, q);

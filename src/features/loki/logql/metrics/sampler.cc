@@ -13,7 +13,7 @@ sample_source source_of_samples(const range_aggregation& range) {
 }
 
 // Returns the grouping that selects which labels of a line identify its series.
-label_grouping key_grouping(const sample_question& q) {
+label_grouping key_grouping(const sample_request& q) {
   if (q.range.op == range_op::absent) return {};
   label_grouping grouping =
       q.summed_by.value_or(q.range.grouping.value_or(label_grouping{.without = true}));
@@ -24,7 +24,7 @@ label_grouping key_grouping(const sample_question& q) {
 }  // namespace
 
 struct sampler::rules {
-  sample_question question;
+  sample_request question;
   pipeline_options options;
   pipeline stages;
   sample_source source;
@@ -32,7 +32,7 @@ struct sampler::rules {
   bool removes_empty;  // Removes empty labels, as `sum without` does.
 };
 
-result<sampler> sampler::make(const sample_question& q, std::vector<std::string> tenants,
+result<sampler> sampler::make(const sample_request& q, std::vector<std::string> tenants,
                               std::int64_t now_ns, const zone_finder& zones,
                               const format_choice& formats) {
   const sample_source source = source_of_samples(q.range);
@@ -59,7 +59,7 @@ result<sampler> sampler::make(const sample_question& q, std::vector<std::string>
   return made;
 }
 
-const sample_question& sampler::question() const {
+const sample_request& sampler::question() const {
   return rules_->question;
 }
 

@@ -1,4 +1,4 @@
-// Turns records into samples (a series key and a value) for one `sample_question`. A sampler is
+// Turns records into samples (a series key and a value) for one `sample_request`. A sampler is
 // immutable and thread-safe, and each thread uses it through its own `sampler_run`.
 #pragma once
 
@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "features/loki/logql/metrics/sample_question.h"
+#include "features/loki/logql/metrics/sample_request.h"
 #include "features/loki/logql/stages/pipeline.h"
 #include "oklog/base/result.h"
 #include "oklog/query/level.h"
@@ -29,11 +29,11 @@ class sampler {
  public:
   // See pipeline_options for `tenants`, `now_ns`, `zones` and `formats`. Fails if pipeline::make()
   // fails.
-  static result<sampler> make(const sample_question& q, std::vector<std::string> tenants,
+  static result<sampler> make(const sample_request& q, std::vector<std::string> tenants,
                               std::int64_t now_ns, const zone_finder& zones = {},
                               const format_choice& formats = {});
 
-  const sample_question& question() const;
+  const sample_request& question() const;
   const pipeline& stages() const;
   const pipeline_options& options() const;  // The options that stages() was built with.
   sample_source source() const;

@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "features/loki/logql/metrics/sample_question.h"
+#include "features/loki/logql/metrics/sample_request.h"
 #include "oklog/base/result.h"
 
 namespace oklog::logql {

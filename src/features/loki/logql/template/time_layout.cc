@@ -76,14 +76,14 @@ std::string calendar_field(const civil_time& c, std::string_view field) {
 
 }  // namespace
 
-layout_piece take_layout_piece(std::string_view& layout) {
+layout_token take_layout_piece(std::string_view& layout) {
   std::size_t at = 0;
   std::size_t size = 0;
   for (; at < layout.size(); ++at) {
     size = layout_field_size(layout.substr(at));
     if (size > 0) break;
   }
-  const layout_piece piece{layout.substr(0, at), layout.substr(at, size)};
+  const layout_token piece{layout.substr(0, at), layout.substr(at, size)};
   layout.remove_prefix(at + size);
   return piece;
 }
@@ -92,7 +92,7 @@ std::string format_time(const moment& t, std::string_view layout) {
   const civil_time c = civil_time_of(t);
   std::string out;
   while (!layout.empty()) {
-    const layout_piece piece = take_layout_piece(layout);
+    const layout_token piece = take_layout_piece(layout);
     out += piece.literal;
     if (piece.is_fraction()) {
       out += fraction_field(t.ns, piece.field);

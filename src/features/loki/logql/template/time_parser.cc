@@ -14,7 +14,7 @@ class layout_reader {
 
   bool read(std::string_view layout) {
     while (!layout.empty()) {
-      const layout_piece piece = take_layout_piece(layout);
+      const layout_token piece = take_layout_piece(layout);
       if (!skip_literal(piece.literal) || !read_field(piece)) return false;
       // A fraction may follow the seconds even if the layout has none.
       const bool seconds = piece.field == "05" || piece.field == "5";
@@ -167,7 +167,7 @@ class layout_reader {
     return true;
   }
 
-  bool read_field(const layout_piece& piece) {
+  bool read_field(const layout_token& piece) {
     const std::string_view field = piece.field;
     if (field.empty()) return true;
     if (piece.is_fraction()) return read_fraction(field);
