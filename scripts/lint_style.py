@@ -23,40 +23,23 @@ BANNED = [
 ]
 
 # Code must not search oklog's own messages, because rewording one would then change behaviour.
-MESSAGE = r"(\b(what|why|sentence|failure|not_ready)|\bgap\w*\.text|\b(missing|given_up)(\[\w*\]|\.\w+\(\w*\))\.text)"
-MESSAGE_SEARCH = re.compile(MESSAGE + r"\)?\.(r?find|starts_with|ends_with|contains|compare)\((?![')])" + r'|(\.|->)what [!=]= "')
+MESSAGE = (r"\b(what|why|sentence|failure|not_ready)|\b(gap\w*|notice|warning|problem|n)\.text"
+           r"|\b(missing|given_up)(\[\w*\]|\.\w+\(\w*\))\.text")
+# A search for a single character, such as a line feed, does not depend on the wording.
+SEARCH = r"\)?\.((r?find|starts_with|ends_with|contains|compare)\((?![')])|(replace|erase)\()"
+MESSAGE_COMPARISON = re.compile(r'(\.|->)what [!=]= "')
+MESSAGE_COPY = re.compile(r"\b(\w+) = (std::string(_view)?\()?[\w.()>*-]+(\.|->)what\)?;")
 OLDER_SENTENCES = "src/query/older_sentences.cc"
-# These tables give the number of lines in each file that may search a message nevertheless.
-SEARCHES_OF_OTHER_TEXT = {  # The text comes from another program, from a library or from the user.
-    "cmd/oklog/local_node.cc": 1,
-    "cmd/oklog/serve/log_sentences.cc": 1,
-    "cmd/oklog/standing/alert.cc": 1,
-    "src/document/document.cc": 3,
-    "src/input/amqp/amqp_connection.cc": 1,
-    "src/input/etcd/etcd_gateway.cc": 2,
-    "src/input/kafka/kafka_failure.cc": 2,
-    "src/query/yaml/yaml_mistakes.cc": 2,
-    "src/node/disk/disk_watch.cc": 1,
-    "src/output/confirmed_file.cc": 1,
-    "src/server/denied_files.cc": 1,
+# This table gives the number of lines in each file that search other text under a message's name.
+SEARCHES_OF_OTHER_TEXT = {
+    "cmd/oklog/standing/alert.cc": 1,  # The name of a subcommand.
+    "src/cluster/node_name.cc": 3,  # A node's ID, which is replaced wherever it appears.
+    "src/document/document.cc": 3,  # The JSON library's message.
+    "src/input/amqp/amqp_connection.cc": 1,  # RabbitMQ's message.
+    "src/input/etcd/etcd_gateway.cc": 2,  # etcd's message.
+    "src/input/kafka/kafka_failure.cc": 2,  # librdkafka's message.
+    "src/query/yaml/yaml_mistakes.cc": 2,  # yaml-cpp's message.
 }
-SEARCHES_FOR_DISPLAY = {  # The search only shortens a message, or adds a name or line number to it.
-    "cmd/oklog/access/token.cc": 2,
-    "cmd/oklog/agents/file.cc": 1,
-    "cmd/oklog/config/files.cc": 4,
-    "cmd/oklog/config/object.cc": 1,
-    "cmd/oklog/pattern_flags.cc": 1,
-    "src/cluster/node_name.cc": 2,
-    "src/features/bucket/s3/s3_link.cc": 1,
-    "src/features/fleet/node/fleet_kinds.cc": 3,
-    "src/features/loki/logql/regex.cc": 1,
-    "src/features/signon/issuer_keys.cc": 1,
-    "src/input/file/file_input.cc": 1,
-    "src/node/coverage/verdict.cc": 1,
-    "src/output/external_client.cc": 1,
-    "src/output/smtp.cc": 1,
-}
-SEARCHES_FOR_MARKS = {"src/features/loki/routes/answer.cc": 1}  # The file searches for a constant that it adds itself.
 
 
 def code_only(line):
@@ -83,8 +66,14 @@ def complaints(path, lines):
 def message_searches(path, lines):
     if not path.startswith(("include/", "src/", "cmd/")) or path.startswith("src/testing/") or path == OLDER_SENTENCES:
         return
-    numbers = [number for number, line in enumerate(lines, 1) if MESSAGE_SEARCH.search(code_only(line))]
-    if len(numbers) > {**SEARCHES_OF_OTHER_TEXT, **SEARCHES_FOR_DISPLAY, **SEARCHES_FOR_MARKS}.get(path, 0):
+    numbers = []
+    copies = set()  # The variables in the current function that hold an error's message.
+    for number, code in enumerate(map(code_only, lines), 1):
+        names = "".join(rf"|\b{name}" for name in copies)
+        if re.search(f"({MESSAGE}{names}){SEARCH}", code) or MESSAGE_COMPARISON.search(code):
+            numbers.append(number)
+        copies = set() if code == "}" else copies | {match[1] for match in MESSAGE_COPY.finditer(code)}
+    if len(numbers) > SEARCHES_OF_OTHER_TEXT.get(path, 0):
         for number in numbers:
             yield (f"{path}:{number}: do not search a message. Test the error's cause or the gap's kind instead, and "
                    f"parse the sentences of older nodes in {OLDER_SENTENCES}")
@@ -127,6 +116,9 @@ def main():
     assert list(complaints("src/node/x.cc", ["void f() {"] + [""] * 80 + ["}"]))
     for search in ('e.what.find("404")', 'done.error().what == "no"', 'c.missing.back().text.starts_with(store)'):
         assert list(complaints("cmd/oklog/x.cc", [search])) and not list(complaints(OLDER_SENTENCES, [search]))
+    copy_then_search = ["std::string_view rest = e.what;", 'if (rest.starts_with("line ")) return;']
+    assert list(complaints("src/node/x.cc", copy_then_search))
+    assert not list(complaints("src/node/x.cc", [copy_then_search[0], "}", copy_then_search[1]]))
     print("\n".join(found) or f"All {files} files follow the style rules.")
     return 1 if found else 0
 

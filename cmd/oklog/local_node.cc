@@ -3,6 +3,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "oklog/base/error_cause.h"
 #include "oklog/env/task_group.h"
 
 namespace oklog::cmd {
@@ -25,7 +26,7 @@ env::awaitable<result<>> connect_to_any(env::environment e, std::uint16_t port) 
 }  // namespace
 
 error with_advice_if_refused(error e) {
-  if (e.what.ends_with(std::strerror(ECONNREFUSED))) {
+  if (system_error_of(e) == ECONNREFUSED) {
     e.what += ". Check that oklog is running there, and that the address and port are correct";
   }
   return e;

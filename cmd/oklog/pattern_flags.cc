@@ -6,6 +6,7 @@
 #include <array>
 
 #include "oklog/base/ascii.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/erasure/erasure_question.h"
 #include "oklog/query/entry_list.h"
 #include "oklog/query/pattern_list.h"
@@ -258,9 +259,7 @@ std::optional<int> check(const flags& f, const pattern_flags& p, warning_level l
     return f.wrong("extract", e.error().what);
   }
   if (const auto w = where_clause::make(p.where, p.ignore_case, p.extracted()); !w) {
-    constexpr std::string_view of_http = "parsing 'where': ";
-    const std::string& why = w.error().what;
-    return f.wrong("where", why.starts_with(of_http) ? why.substr(of_http.size()) : why);
+    return f.wrong("where", message_without_key(w.error()));
   }
   if (const auto all = p.conditions(); !all) return f.wrong("search", all.error().what);
   if (has_stray_regex_flag(p)) {

@@ -15,6 +15,7 @@
 #include "oklog/base/byte_count.h"
 #include "oklog/base/bytes.h"
 #include "oklog/base/date_text.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/line_ends.h"
 #include "oklog/base/percent.h"
 #include "oklog/base/text.h"
@@ -332,17 +333,15 @@ result<std::vector<access_line>> read_access_lines(std::string_view text) {
   if (has_cr_lines(text)) return wrong_line_ends();
   const bool has_lone_cr = find_lone_cr(text) != text.npos;
   line_list list;
-  for (std::size_t number = 1; !text.empty(); ++number) {
+  for (int number = 1; !text.empty(); ++number) {
     const std::string_view written = take_until(text, '\n');
     auto words = words_of(written);
     if (words.empty()) continue;
-    const std::string where = "line " + std::to_string(number);
     auto line = line_reader(std::move(words)).read();
-    if (!line && find_lone_cr(written) != written.npos)
-      return with_context(where, wrong_line_ends());
-    if (!line) return with_context(where, std::move(line).error());
+    if (!line && find_lone_cr(written) != written.npos) return at_line(number, wrong_line_ends());
+    if (!line) return at_line(number, std::move(line).error());
     if (auto added = list.add(std::move(*line)); !added) {
-      return with_context(where, std::move(added).error());
+      return at_line(number, std::move(added).error());
     }
   }
   if (list.lines.empty()) {

@@ -9,6 +9,7 @@
 #include "oklog/api/route_list.h"
 #include "oklog/api/saved_documents.h"
 #include "oklog/api/saved_question.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
 #include "oklog/document/refusals.h"
 #include "oklog/http/refusals.h"
@@ -264,7 +265,8 @@ env::awaitable<result<>> handle_write_document(document_service& service,
   if (const auto coded = document::identify_refusal(done.error())) {
     co_return co_await send_coded_refusal(r, out, *coded, done.error().what);
   }
-  co_return fail(refusal_code(done.error().code), done.error().what);
+  const error refusal = fail(refusal_code(done.error().code), done.error().what);
+  co_return with_position_in_values(blame_key(error_position_of(done.error()).key, refusal));
 }
 
 // This limit is large enough for 10,000 documents.

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "oklog/api/saved_question.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
 #include "oklog/base/text.h"
 #include "oklog/document/refusals.h"
@@ -53,21 +54,21 @@ result<> check_saved_query(const json& owner) {
     return document::query_too_long.with({{"max", std::to_string(saved_query_bytes_max)}});
   }
   if (text.starts_with('?') && !has_control_bytes(text) && saved_parameters(text)) return {};
-  return fail(errc::invalid, "query: expected a query string from the web UI, such as ?q=error");
+  return invalid_key("query", "expected a query string from the web UI, such as ?q=error");
 }
 
 result<> check_dashboard_panel(const json& panel) {
   TRY(check_saved_members(panel, {"title", "kind", "query"}));
   TRY(check_saved_title(panel, false));
   if (std::ranges::find(panel_kinds, text_in(panel, "kind")) == panel_kinds.end()) {
-    return fail(errc::invalid, "kind: expected bars, numbers, list or patterns");
+    return invalid_key("kind", "expected bars, numbers, list or patterns");
   }
   return check_saved_query(panel);
 }
 
-result<> check_dashboard_panels(const json& dashboard_document) {
-  const json& panels = member_in(dashboard_document, "panels");
-  if (!panels.is_array()) return fail(errc::invalid, "panels: expected a list");
+result<> check_dashboard_panels(const json& dashboard) {
+  const json& panels = member_in(dashboard, "panels");
+  if (!panels.is_array()) return invalid_key("panels", "expected a list");
   if (panels.size() > dashboard_panels_max) {
     return document::too_many_panels.with({{"max", std::to_string(dashboard_panels_max)}});
   }
@@ -75,7 +76,7 @@ result<> check_dashboard_panels(const json& dashboard_document) {
     const auto valid = check_dashboard_panel(panels[i]);
     if (valid) continue;
     const bool coded = document::identify_refusal(valid.error()).has_value();
-    return coded ? valid.error() : with_context("panel " + std::to_string(i + 1), valid.error());
+    return coded ? valid.error() : at_key("panel " + std::to_string(i + 1), valid.error());
   }
   return {};
 }
@@ -202,11 +203,11 @@ result<std::string> with_topics(std::string_view text, const document::edition* 
 
 result<> check_saved(std::string_view kind, std::string_view text) {
   const json saved = parse_json(text);
-  const bool dashboard_document = kind == document::dashboard_kind;
-  TRY(check_saved_members(
-      saved, {"title", dashboard_document ? "panels" : "query", "topics", "all_topics"}));
+  const bool is_dashboard = kind == document::dashboard_kind;
+  TRY(check_saved_members(saved,
+                          {"title", is_dashboard ? "panels" : "query", "topics", "all_topics"}));
   TRY(check_saved_title(saved, true));
-  return dashboard_document ? check_dashboard_panels(saved) : check_saved_query(saved);
+  return is_dashboard ? check_dashboard_panels(saved) : check_saved_query(saved);
 }
 
 bool may_see_saved(const access::topic_limit& topics, std::string_view text) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "oklog/base/error_cause.h"
 #include "oklog/base/percent.h"
 #include "oklog/base/text.h"
 #include "oklog/http/url.h"
@@ -14,6 +15,12 @@ namespace {
 // The query of a managed output or alert must not contain these parameters.
 constexpr std::array<std::string_view, 10> not_lasting = {
     "from", "to", "limit", "order", "count", "before", "after", "context", "buckets", "window"};
+
+// Keeps the position of an invalid parameter, which is more precise than the document's key.
+error in_saved_query(error e) {
+  const bool has_key = !error_position_of(e).key.empty();
+  return has_key ? with_context("question", std::move(e)) : at_key("question", std::move(e));
+}
 
 }  // namespace
 
@@ -40,17 +47,17 @@ result<parameters> read_question(std::string_view text) {
 
 result<query> parse_saved_query(std::string_view text, std::shared_ptr<const entry_list> list) {
   auto asked = read_question(text);
-  if (!asked) return with_context("question", asked.error());
+  if (!asked) return in_saved_query(asked.error());
   for (const auto& [name, value] : *asked) {
     if (std::find(not_lasting.begin(), not_lasting.end(), name) == not_lasting.end()) continue;
-    return fail(errc::invalid, "question: '" + name +
-                                   "' is not allowed, because the query of a managed output or "
-                                   "alert cannot set a time range or a limit");
+    return invalid_key("question", "'" + name +
+                                       "' is not allowed, because the query of a managed output or "
+                                       "alert cannot set a time range or a limit");
   }
   asked->emplace_back("from", format(ulid_min));
   asked->emplace_back("to", format(ulid_max));
   auto q = parse_query(*asked, wall_time(), std::move(list));
-  if (!q) return with_context("question", q.error());
+  if (!q) return in_saved_query(q.error());
   return q;
 }
 

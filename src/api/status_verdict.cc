@@ -6,6 +6,8 @@
 #include <set>
 
 #include "oklog/api/loss_notices.h"
+#include "oklog/api/notice_table.h"
+#include "oklog/base/fill_in.h"
 #include "oklog/base/text.h"
 #include "oklog/loss/kinds.h"
 #include "oklog/query/terminal.h"
@@ -182,16 +184,19 @@ std::string joined_lists(std::string_view first, std::string_view second) {
   return more || names.size() > names_in_list_max ? out + " and others" : out;
 }
 
+// REQUIRES: the code is in the table.
+const notice_template& template_of(const notice& n) {
+  return *std::ranges::find(notice_templates, n.code, &notice_template::code);
+}
+
 // Adds the names that another node lists in its notice about the same fact.
 void add_listed_names(const notice& from, notice& to) {
   const std::string key(partial_list_of(to));
   const std::string before = printable(value_in(to, key));
   const std::string added = printable(value_in(from, key));
-  // A node's name may also be part of another word, so the comma after the list must match too.
-  const std::size_t at = to.text.find(is_about_full_disk(to) ? before + "," : before);
-  if (before.empty() || before == added || at == to.text.npos) return;
+  if (key.empty() || before.empty() || before == added) return;
   to.values[key] = joined_lists(before, added);
-  to.text.replace(at, before.size(), to.values[key]);
+  to.text = printable(fill_in(template_of(to).full_text(), to.values));
 }
 
 // Removes the warnings that only repeat a `disk_full` warning or describe its consequences.
@@ -318,13 +323,17 @@ std::string effect_of_absence(const coverage_gap& gap) {
   return ", so lines that it received" + after + " may be missing";
 }
 
+// Returns the name of the gap's node, or its ID if it has no name.
+std::string node_label(const coverage_gap& gap, const node_reports& all, const status_verdict& v) {
+  const auto known = std::ranges::find(all, gap.node, &node_report::id);
+  const bool has_name = known != all.end() && !known->name.empty();
+  return has_name ? v.nodes[static_cast<std::size_t>(known - all.begin())].label : gap.node;
+}
+
 // Returns the gap's sentence, with the node's name in place of its ID.
 std::string describe_gap(const coverage_gap& gap, const node_reports& all,
                          const status_verdict& v) {
-  const auto known = std::ranges::find(all, gap.node, &node_report::id);
-  const bool has_name = known != all.end() && !known->name.empty();
-  const std::string name =
-      has_name ? v.nodes[static_cast<std::size_t>(known - all.begin())].label : gap.node;
+  const std::string name = node_label(gap, all, v);
   if (is_absence(gap)) {
     const std::string place = gap.address.empty() ? " " : " at " + gap.address + " ";
     return printable(gap.role + " " + name + place + absence_text(gap) + effect_of_absence(gap));
@@ -335,22 +344,24 @@ std::string describe_gap(const coverage_gap& gap, const node_reports& all,
   return text;
 }
 
-// If the notice's first sentence already states that the node is absent, this function adds the
-// gap's time and effect to that sentence and returns true.
-bool merge_absence(const coverage_gap& gap, const notice& n, std::string& text) {
+// If the notice's first sentence already states that the node is absent, this function rebuilds the
+// notice with the gap's time and effect in that sentence, and returns true.
+bool merge_absence(const coverage_gap& gap, const std::string& node_name, notice& n) {
   const bool restates =
       n.code == "member_dead" || n.code == "member_stopped" || n.code == "member_needed";
   if (!restates && n.code != "member_kept_lines" && n.code != "member_not_seen") return false;
-  const std::string place = " " + printable(value_in(n, "api")) + " ";
-  const std::size_t at = text.find(place);
-  const std::size_t end = text.find(". ", at);
-  if (end == text.npos) return false;
-  text.insert(end, effect_of_absence(gap));
-  if (!restates || gap.down_since_ms == 0) return true;
-  const std::size_t begin = at + place.size();
-  const bool stopped = n.code == "member_stopped";
-  text.replace(begin, end - begin,
-               stopped ? "was stopped at " + gap_time_text(gap.down_since_ms) : absence_text(gap));
+  notice::value_map values = n.values;
+  values["id"] = node_name;
+  const notice_template& known = template_of(n);
+  std::string state = fill_in(known.text, values);
+  if (restates && gap.down_since_ms != 0) {
+    const bool stopped = n.code == "member_stopped";
+    state = fill_in("node {id} at {api} ", values) +
+            (stopped ? "was stopped at " + gap_time_text(gap.down_since_ms) : absence_text(gap));
+  }
+  const std::string reporter = value_in(n, "reporter");
+  n.text = (reporter.empty() ? "" : reporter + ": ") +
+           printable(state + effect_of_absence(gap) + ". " + fill_in(known.remedy, values));
   return true;
 }
 
@@ -389,7 +400,7 @@ void list_problems(const node_reports& all, std::vector<notice> notices, const c
       continue;
     }
     status_problem& p = v.problems[static_cast<std::size_t>(at - notices.begin())];
-    if (is_absence(gap) && merge_absence(gap, *at, p.text)) continue;
+    if (is_absence(gap) && merge_absence(gap, node_label(gap, all, v), p)) continue;
     p.details.push_back(describe_gap(gap, all, v));
   }
   for (std::size_t i = all.size(); i-- > 0;) {

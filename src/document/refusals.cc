@@ -14,7 +14,9 @@ error refusal_template::with(const refusal_values& values) const {
     ASSERT(value != values.end(), "a refusal has all its values");
     sentence.append(value->second).append(take_until(rest, '{'));
   }
-  return with_cause(fail(errc::invalid, std::move(sentence)), {std::string(code), values});
+  error e = with_cause(fail(errc::invalid, std::move(sentence)), {std::string(code), values});
+  const auto member = values.find("member");
+  return member == values.end() ? e : blame_key(member->second, std::move(e));
 }
 
 std::optional<coded_refusal> identify_refusal(const error& e) {

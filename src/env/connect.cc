@@ -20,8 +20,8 @@ awaitable<connection> make_safe(environment env, std::unique_ptr<stream> plain, 
                    "cannot connect to " + to.host + " over TLS because TLS is not configured");
   }
   if (!tls) co_return std::move(plain);
-  auto shaking_hands =
-      tls_client(env, std::move(plain), std::move(tls->keys), std::move(tls->host));
+  auto shaking_hands = tls_client(env, std::move(plain), std::move(tls->keys), std::move(tls->host),
+                                  tls->ca_setting);
   connection made = co_await with_timeout(env.loop, limit, "TLS handshake with " + to.host,
                                           std::move(shaking_hands));
   // Reload the CA file, because it may have been replaced by one that includes the peer's CA.

@@ -3,6 +3,8 @@
 #include <boost/asio/error.hpp>
 #include <cerrno>
 
+#include "oklog/base/error_cause.h"
+
 namespace oklog::env {
 
 namespace {
@@ -53,7 +55,9 @@ errc net_errc(const boost::system::error_code& ec) {
 }
 
 error net_error(std::string what, const boost::system::error_code& ec) {
-  return fail(net_errc(ec), std::move(what) + ": " + ec.message());
+  error e = fail(net_errc(ec), std::move(what) + ": " + ec.message());
+  if (ec.category() != boost::system::system_category()) return e;
+  return with_system_error(std::move(e), ec.value());
 }
 
 error net_error(std::string what, int number) {

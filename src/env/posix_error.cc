@@ -2,6 +2,8 @@
 
 #include <system_error>
 
+#include "oklog/base/error_cause.h"
+
 namespace oklog::env {
 
 errc file_errc(int number) {
@@ -33,7 +35,7 @@ errc file_errc(int number) {
 error file_error(std::string_view verb, const std::string& path, int number) {
   std::string what(verb);
   what += " " + path + ": " + std::generic_category().message(number);
-  return fail(file_errc(number), std::move(what));
+  return with_system_error(fail(file_errc(number), std::move(what)), number);
 }
 
 }  // namespace oklog::env

@@ -74,14 +74,15 @@ class tls_or_plain_listener final : public listener {
 awaitable<result<std::unique_ptr<stream>>> tls_client(environment env,
                                                       std::unique_ptr<stream> plain,
                                                       std::shared_ptr<const tls_keys> keys,
-                                                      std::string host) {
+                                                      std::string host, const char* ca_setting) {
   const std::string peer = (host.empty() ? "" : host + " at ") + format(plain->remote());
   if (host.empty() && !keys->knows_peers()) {
     co_return fail(errc::invalid,
                    "TLS handshake with " + peer +
                        ": cannot verify the certificate because no host name was given");
   }
-  auto c = std::make_shared<tls_connection>(env, std::move(plain), std::move(keys), host);
+  auto c =
+      std::make_shared<tls_connection>(env, std::move(plain), std::move(keys), host, ca_setting);
   std::unique_ptr<stream> out = std::make_unique<tls_stream>(c);
   auto shaking = tls_connection::shake(c);
   const auto done = co_await std::move(shaking);

@@ -93,7 +93,8 @@ certificate read_certificate(X509* from) {
   return c;
 }
 
-std::string describe_verify_error(X509* about, int code, const std::string& host) {
+std::string describe_verify_error(X509* about, int code, const std::string& host,
+                                  const char* ca_setting) {
   if (about == nullptr) return X509_verify_cert_error_string(code);
   const std::string whose = "the certificate of \"" + name_in(about) + "\" ";
   switch (code) {
@@ -111,7 +112,7 @@ std::string describe_verify_error(X509* about, int code, const std::string& host
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
       return whose + "was issued by \"" + issuer_of(about) +
-             "\", which is not a trusted CA. Set the trusted CAs with -tls.ca";
+             "\", which is not a trusted CA. Set the trusted CAs with " + ca_setting;
     default:
       return whose + "is not valid: " + X509_verify_cert_error_string(code);
   }

@@ -16,7 +16,8 @@ wall_time tls_time(const ASN1_TIME* t);
 
 // Explains why OpenSSL rejected a certificate, as in "... expired on 2026-05-01T00:00:00Z". `host`
 // is the name that the certificate was expected to have.
-std::string describe_verify_error(X509* about, int code, const std::string& host);
+std::string describe_verify_error(X509* about, int code, const std::string& host,
+                                  const char* ca_setting);
 // Returns OpenSSL's last error on this thread, and clears the error queue.
 std::string take_openssl_error();
 

@@ -62,13 +62,14 @@ tls_connection::tls_connection(environment env, std::unique_ptr<stream> below,
     : env_(env), below_(std::move(below)), acceptor_(std::move(acceptor)), changed_(env.loop) {}
 
 tls_connection::tls_connection(environment env, std::unique_ptr<stream> below,
-                               std::shared_ptr<const tls_keys> keys, const std::string& host)
+                               std::shared_ptr<const tls_keys> keys, const std::string& host,
+                               const char* ca_setting)
     : env_(env),
       below_(std::move(below)),
       kind_(kind::shaking),
       changed_(env.loop),
       speaks_first_(true) {
-  engine_.emplace(std::move(keys), env_.clock.now(), host);
+  engine_.emplace(std::move(keys), env_.clock.now(), host, ca_setting);
 }
 
 void tls_connection::detect_kind() {

@@ -41,7 +41,8 @@ class tls_connection : public std::enable_shared_from_this<tls_connection> {
                  std::shared_ptr<tls_acceptor> acceptor);
   // Creates the client side of a connection, which starts the handshake.
   tls_connection(environment env, std::unique_ptr<stream> below,
-                 std::shared_ptr<const tls_keys> keys, const std::string& host);
+                 std::shared_ptr<const tls_keys> keys, const std::string& host,
+                 const char* ca_setting);
 
   // These functions behave like their counterparts in `stream`.
   result<std::size_t> read_now(char* out, std::size_t size);

@@ -51,8 +51,9 @@ tls_engine::tls_engine(std::shared_ptr<const tls_keys> keys, wall_time now, http
   SSL_set_accept_state(ssl_.get());
 }
 
-tls_engine::tls_engine(std::shared_ptr<const tls_keys> keys, wall_time now, const std::string& host)
-    : keys_(std::move(keys)), host_(host) {
+tls_engine::tls_engine(std::shared_ptr<const tls_keys> keys, wall_time now, const std::string& host,
+                       const char* ca_setting)
+    : keys_(std::move(keys)), host_(host), ca_setting_(ca_setting) {
   begin(keys_->inside().client.get(), now);
   SSL_set_connect_state(ssl_.get());
   if (host.empty()) return;
@@ -128,7 +129,8 @@ int tls_engine::verify(int good, X509_STORE_CTX* at) {
   auto* self = static_cast<tls_engine*>(SSL_get_app_data(static_cast<SSL*>(ssl)));
   if (self->problem_.empty()) {
     X509* const about = X509_STORE_CTX_get_current_cert(at);
-    self->problem_ = describe_verify_error(about, X509_STORE_CTX_get_error(at), self->host_);
+    self->problem_ =
+        describe_verify_error(about, X509_STORE_CTX_get_error(at), self->host_, self->ca_setting_);
   }
   return SSL_is_server(static_cast<SSL*>(ssl));
 }

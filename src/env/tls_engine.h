@@ -19,8 +19,9 @@ class tls_engine {
  public:
   // Creates a server-side engine. `keys` must include a certificate.
   tls_engine(std::shared_ptr<const tls_keys> keys, wall_time now, http2_choice http2);
-  // Creates a client-side engine. `host` has the same meaning as in tls_client().
-  tls_engine(std::shared_ptr<const tls_keys> keys, wall_time now, const std::string& host);
+  // Creates a client-side engine. The last two arguments are those of tls_client().
+  tls_engine(std::shared_ptr<const tls_keys> keys, wall_time now, const std::string& host,
+             const char* ca_setting);
   tls_engine(const tls_engine&) = delete;
   tls_engine& operator=(const tls_engine&) = delete;
 
@@ -60,6 +61,7 @@ class tls_engine {
 
   std::shared_ptr<const tls_keys> keys_;
   std::string host_;
+  const char* ca_setting_ = default_ca_setting;
   http2_choice http2_ = http2_choice::never;
   ssl_ptr ssl_;
   stream* below_ = nullptr;

@@ -4,6 +4,7 @@
 #include <cstring>
 #include <optional>
 
+#include "oklog/base/error_cause.h"
 #include "oklog/decode/decoders.h"
 #include "oklog/decode/packings.h"
 #include "oklog/grep/decoders.h"
@@ -75,10 +76,12 @@ std::uint32_t little_endian(std::string_view bytes) {
 }
 
 error refuse(const decode::unread_packing& p, bool inside) {
-  return fail(errc::invalid,
-              std::string(inside ? "the decompressed content is " : "the file is ").append(p.name) +
-                  ", which oklog cannot read. Try: " + std::string(p.reader) +
-                  " FILE | oklog query -files -");
+  const std::string problem =
+      std::string(inside ? "the decompressed content is " : "the file is ").append(p.name) +
+      ", which oklog cannot read";
+  const std::string advice = ". Try: " + std::string(p.reader) + " FILE | oklog query -files -";
+  return with_cause(fail(errc::invalid, problem + advice),
+                    {causes::unsupported_compression, {{"problem", problem}}});
 }
 
 }  // namespace

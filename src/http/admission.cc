@@ -204,7 +204,7 @@ env::awaitable<void> run_route(const route& found, const request& req, responder
   const result<> handled = co_await found.handle(req, out);
   if (!handled && !out.begun()) {
     const auto& cause = handled.error().cause;
-    if (cause != nullptr && !cause->is_remote) set_cause(*cause, out);
+    if (cause != nullptr && !cause->code.empty() && !cause->is_remote) set_cause(*cause, out);
     (void)co_await out.send_error(status_of(handled.error().code), handled.error().what);
   }
 }

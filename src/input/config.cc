@@ -7,6 +7,7 @@
 #include "input/config_values.h"
 #include "input/config_variables.h"
 #include "oklog/base/ascii.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 
 namespace oklog::input {
@@ -125,10 +126,10 @@ result<> read_config_part(const config_part& part, agent_config& to, std::set<st
     result<> read = apply_variables(document, part.file, to);
     if (read) read = read_document(document, to, names);
     // A mistake is the likely cause of the error.
-    if (!read) return file.mistakes.empty() ? read : fail(errc::invalid, file.mistakes.front());
+    if (!read) return file.mistakes.empty() ? read : file.mistakes.front();
   }
   const std::string place = part.file.empty() ? "" : std::string(part.file) + ": ";
-  for (const std::string& mistake : file.mistakes) to.mistakes.push_back(place + mistake);
+  for (const error& mistake : file.mistakes) to.mistakes.push_back(place + mistake.what);
   for (std::size_t i = flags_before; i < to.flags.size(); ++i) to.flags[i].file = part.file;
   return {};
 }
@@ -161,6 +162,15 @@ result<agent_config> read_config(std::string_view text, const config_variables& 
   }
   out.text = text;
   return out;
+}
+
+error without_input_index(const error& failure) {
+  constexpr std::string_view first_input = "inputs[0]";
+  const error_position& position = error_position_of(failure);
+  if (!position.key.starts_with(first_input)) return failure;
+  const std::string key(trim_left(std::string_view(position.key).substr(first_input.size()), "."));
+  if (key.empty()) return invalid_line(position.line, position.reason);
+  return at_line(position.line, invalid_key(key, position.reason));
 }
 
 std::vector<config_flag> peek_flags(std::string_view text) {

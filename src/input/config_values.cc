@@ -1,11 +1,12 @@
 #include "input/config_values.h"
 
+#include "oklog/base/error_cause.h"
 #include "oklog/input/topics.h"
 
 namespace oklog::input {
 
 error wrong(const yaml_node& node, const std::string& key, const std::string& expected) {
-  return fail(errc::invalid, "line " + std::to_string(node.line) + ": " + key + ": " + expected);
+  return at_line(node.line, invalid_key(key, expected));
 }
 
 std::string part_of(const std::string& whole, const std::string& name) {

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 #include "oklog/query/terminal.h"
 
@@ -86,7 +87,7 @@ class variable_walk {
     const std::string line = "line " + std::to_string(node.line);
     if (to_.variables.values) {
       const auto expanded = expand_variables(node.text, *to_.variables.values);
-      if (!expanded) return with_context(line, expanded.error());
+      if (!expanded) return at_line(node.line, expanded.error());
       // An empty value turns off settings such as `access`, which is rarely intended.
       if (expanded->empty() && variable.find(":-") == variable.npos) {
         const std::string name = excerpt(variable.substr(2, variable.size() - 3));
@@ -119,24 +120,19 @@ result<> apply_variables(yaml_node& document, std::string_view file, agent_confi
 }
 
 error with_variable_hint(error why, std::string_view text, const config_variables& variables) {
-  constexpr std::string_view head = "line ";
-  std::string_view rest = why.what;
-  if (!rest.starts_with(head)) return why;
-  rest.remove_prefix(head.size());
   std::string_view line;
-  for (int left = take_number<int>(rest).value_or(0); left > 0; --left) {
+  for (int left = error_position_of(why).line; left > 0; --left) {
     line = take_until(text, '\n');
   }
   const std::string_view variable = find_variable(line);
   if (variable.empty()) return why;
   const auto before = line.substr(0, static_cast<std::size_t>(variable.data() - line.data()));
   if (before.find_first_of("[{") != before.npos && before.find_first_of("\"'") == before.npos) {
-    why.what +=
-        "; inside brackets or braces, a value with " + excerpt(variable) + " must be quoted";
-  } else if (!variables.values) {
-    why.what += "; " + why_literal(variable, variables);
+    return with_hint(std::move(why), "; inside brackets or braces, a value with " +
+                                         excerpt(variable) + " must be quoted");
   }
-  return why;
+  return variables.values ? why
+                          : with_hint(std::move(why), "; " + why_literal(variable, variables));
 }
 
 }  // namespace oklog::input

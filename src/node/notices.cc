@@ -3,8 +3,8 @@
 namespace oklog::node {
 
 api::notice make_notice(notice_code code, api::notice::value_map values) {
-  const notice_template& known = notice_templates[code.index];
-  std::string text = fill_in(known.text, values);
+  const api::notice_template& known = api::notice_templates[code.index];
+  std::string text = fill_in(known.full_text(), values);
   return {std::move(text), std::string(known.code), std::move(values)};
 }
 

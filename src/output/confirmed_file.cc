@@ -4,6 +4,7 @@
 #include <optional>
 #include <system_error>
 
+#include "oklog/base/error_cause.h"
 #include "oklog/base/hash.h"
 #include "oklog/base/text.h"
 
@@ -35,7 +36,7 @@ std::optional<std::uint64_t> noted_size(std::string_view note) {
 
 // systemd can make a directory read-only for a service even though other processes can write to it.
 error with_systemd_advice(error e, const std::string& directory) {
-  if (!e.what.ends_with(std::generic_category().message(EROFS))) return e;
+  if (system_error_of(e) != EROFS) return e;
   e.what +=
       ". If oklog runs under systemd, run: mkdir -p " + directory + "; chown oklog " + directory +
       "; then run `systemctl edit oklog` and add this under [Service]: ReadWritePaths=" + directory;

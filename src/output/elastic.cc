@@ -112,7 +112,9 @@ using documents = std::vector<unsent>;  // Sorted by `number`.
 struct bulk_work {
   explicit bulk_work(const batch& b) : records(b) {}
 
-  void refuse(const unsent& d, std::string why) { refused.push_back({d.number, std::move(why)}); }
+  void refuse(const unsent& d, std::string why, std::string status) {
+    refused.push_back({d.number, std::move(why), std::move(status)});
+  }
 
   const batch& records;
   std::deque<documents> parts;  // Each part is one request, and is split if it is too large.
@@ -274,7 +276,7 @@ env::awaitable<result<>> elastic::send_parts(bulk_work& work) {
 result<> elastic::take_answer(bulk_work& work, const documents& part, std::size_t bytes,
                               const external_response& answer) {
   if (answer.status == 413 && part.size() == 1) {
-    work.refuse(part.front(), "413: the document is too large for " + shown_);
+    work.refuse(part.front(), "413: the document is too large for " + shown_, "413");
     return {};
   }
   if (answer.status == 413) {
@@ -321,7 +323,7 @@ result<> elastic::take_items(bulk_work& work, const documents& part,
     } else if ((item.shared || lasting) && part.size() > 1) {
       suspects.push_back(d);
     } else if (lasting || misrouted || (item.retired && is_in_past_index(work, d))) {
-      work.refuse(d, item.why);
+      work.refuse(d, item.why, item.status);
     } else if (item.what == verdict::stuck) {
       return stuck(item.why);
     } else {
@@ -346,13 +348,13 @@ void elastic::take_rejection(bulk_work& work, unsent d, const bulk_item& item,
       again.push_back(d);
       return;
     }
-    work.refuse(d, item.why);
+    work.refuse(d, item.why, item.status);
     if (!item.age_or_size) work.unexplained.push_back(item.why);
   } else if (item.what != verdict::withheld && d.written.fields) {
     d.form.line = line_form::text;
     again.push_back(d);
   } else {
-    work.refuse(d, item.why);
+    work.refuse(d, item.why, item.status);
   }
 }
 

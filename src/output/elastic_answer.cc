@@ -146,8 +146,8 @@ class bulk_response_parser {
     const bulk_error e{status, type, reason, in(in(error, "header"), "processor_type") != none};
     const verdict what = judge(e);
     if (what == verdict::taken) return {};
-    std::string why = std::to_string(status);
-    why.append(" ").append(type).append(": ").append(reason);
+    const std::string status_and_type = std::to_string(status).append(" ").append(type);
+    std::string why = (status_and_type + ": ").append(reason);
     const std::string_view cause = text(in(in(error, "caused_by"), "reason"));
     if (!cause.empty()) why.append(" (").append(cause).append(")");
     const auto in_reason = [&](std::string_view part) { return reason.find(part) != reason.npos; };
@@ -163,6 +163,7 @@ class bulk_response_parser {
     out.internal = status == 500 && what == verdict::later &&
                    std::ranges::none_of(server_fault_words, in_type);
     out.field = field_in(reason);
+    out.status = excerpt(status_and_type, reason_bytes_max);
     return out;
   }
 

@@ -33,6 +33,7 @@ struct bulk_item {
   bool shared = false;
   bool internal = false;   // True for an unknown error with status 500.
   std::string field = {};  // The field that a mapping error names, if any.
+  std::string status = {};  // The status and the error type, such as "403 cluster_block_exception".
 };
 
 // Returns no items if all documents were accepted. Fails with `corruption` if `body` is not a

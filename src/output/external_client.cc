@@ -5,6 +5,7 @@
 
 #include "oklog/base/ascii.h"
 #include "oklog/base/base64.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 #include "oklog/env/caller.h"
 #include "oklog/env/connect.h"
@@ -98,14 +99,6 @@ result<> check_proxy_settings(const settings& how) {
   return {};
 }
 
-// Replaces the flag -tls.ca in a TLS error with ca.file, which is the equivalent output setting.
-error with_setting_names(error e) {
-  constexpr std::string_view flag = "-tls.ca";
-  const std::size_t at = e.what.find(flag);
-  if (at != e.what.npos) e.what.replace(at, flag.size(), "ca.file");
-  return e;
-}
-
 // The contents of the files that the settings refer to.
 struct secrets {
   std::shared_ptr<const env::tls_keys> keys;  // Null if TLS is not used.
@@ -140,7 +133,8 @@ result<std::shared_ptr<const env::tls_keys>> machine_keys() {
   return keys;
 }
 
-result<secrets> read_secrets(env::filesystem& fs, const settings& how, bool by_tls) {
+result<secrets> read_secrets(env::filesystem& fs, const settings& how, bool by_tls,
+                             const char* ca_setting) {
   secrets s;
   TRY_LET(s.proof, read_proof(fs, how));
   if (const std::string path = setting(how, "proxy.password.file"); !path.empty()) {
@@ -152,11 +146,11 @@ result<secrets> read_secrets(env::filesystem& fs, const settings& how, bool by_t
   env::tls_texts pem;
   if (!ca.empty()) {
     auto text = env::read_given_file(fs, ca, authorities_bytes_max);
-    if (!text) return fail(errc::invalid, "ca.file: " + text.error().what);
+    if (!text) return invalid_key(ca_setting, text.error().what);
     pem.ca = std::move(*text);
   }
   auto keys = pem.ca.empty() ? machine_keys() : env::read_tls_keys(pem);
-  if (!keys) return with_context("ca.file", keys.error());
+  if (!keys) return with_context(ca_setting, keys.error());
   s.keys = std::move(*keys);
   return s;
 }
@@ -164,11 +158,12 @@ result<secrets> read_secrets(env::filesystem& fs, const settings& how, bool by_t
 // Authenticates to external servers with the configured credentials, and never as a cluster node.
 class external_caller final : public env::caller {
  public:
-  external_caller(bool plain, bool proxied) : plain_(plain), proxied_(proxied) {}
+  external_caller(bool plain, bool proxied, const char* setting_name)
+      : ca_setting(setting_name), plain_(plain), proxied_(proxied) {}
 
   std::optional<env::tls_start> tls(const env::address& to) override {
     if (!to.tls || !known.keys) return std::nullopt;
-    return env::tls_start{known.keys, to.host};
+    return env::tls_start{known.keys, to.host, ca_setting};
   }
   std::optional<env::proof_header> prove(const env::address&, const env::stream& over,
                                          const env::outgoing_request&) override {
@@ -179,6 +174,7 @@ class external_caller final : public env::caller {
     return std::nullopt;
   }
 
+  const char* const ca_setting;
   secrets known;
   bool withheld = false;
 
@@ -190,10 +186,10 @@ class external_caller final : public env::caller {
 }  // namespace
 
 struct external_client::impl {
-  impl(env::environment e, settings s)
+  impl(env::environment e, settings s, const char* ca_setting)
       : how(std::move(s)),
         proxied(how.contains("proxy")),
-        self(setting(how, "plain") == "yes", proxied),
+        self(setting(how, "plain") == "yes", proxied, ca_setting),
         proxy(e, {}),
         env{e.clock, e.fs, proxied ? proxy : e.net, e.loop, e.random, e.log, &self, e.losses} {}
 
@@ -213,7 +209,7 @@ struct external_client::impl {
 
 env::awaitable<result<>> external_client::impl::prepare(bool by_tls) {
   if (ready && (self.known.keys || !by_tls)) co_return result<>();
-  const auto read = [this, by_tls] { return read_secrets(env.fs, how, by_tls); };
+  const auto read = [this, by_tls] { return read_secrets(env.fs, how, by_tls, self.ca_setting); };
   auto fresh = co_await env::offload(env.loop, read);
   if (!fresh) co_return fresh.error();
   auto headers = read_headers(setting(how, "header"));
@@ -259,8 +255,8 @@ env::awaitable<result<external_response>> external_client::impl::send_by(
   co_return out;
 }
 
-external_client::external_client(env::environment env, settings how)
-    : impl_(std::make_unique<impl>(env, std::move(how))) {}
+external_client::external_client(env::environment env, settings how, const char* ca_setting)
+    : impl_(std::make_unique<impl>(env, std::move(how), ca_setting)) {}
 external_client::~external_client() = default;
 external_client::external_client(external_client&&) noexcept = default;
 
@@ -317,7 +313,7 @@ env::awaitable<result<external_response>> external_client::send(http::client_req
             " requires credentials, but oklog did not send the password or token because the "
             "connection is not encrypted. Use https, or set plain=yes to allow this");
   }
-  if (!answer) co_return with_setting_names(answer.error());
+  if (!answer) co_return answer.error();
   const auto pause = http::retry_after(answer->status, answer->headers, i.env.clock.now());
   if (pause) co_await i.env.loop.sleep(std::min(*pause, retry_after_max));
   co_return std::move(answer);
@@ -333,7 +329,7 @@ env::awaitable<result<std::unique_ptr<env::stream>>> external_client::connect(en
   auto made = co_await env::open_connection(i.env, to, external_limits().connect_wait);
   if (made) co_return std::move(*made);
   i.ready = false;
-  co_return with_setting_names(made.error());
+  co_return made.error();
 }
 
 result<std::string> read_setting_secret(env::filesystem& fs, const std::string& path) {

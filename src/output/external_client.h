@@ -35,8 +35,8 @@ class external_client {
   //   plain           If "yes", secrets are also sent over unencrypted connections. By default,
   //                   they are sent only over TLS or to this machine.
   // Other settings are ignored. Files are read before the first request, and again after a 401 or
-  // 403.
-  external_client(env::environment env, settings how);
+  // 403. Errors refer to ca.file as `ca_setting`.
+  external_client(env::environment env, settings how, const char* ca_setting = "ca.file");
   ~external_client();
   external_client(external_client&&) noexcept;
 

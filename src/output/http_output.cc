@@ -31,7 +31,8 @@ class batch_refusals {
 
   void add(std::uint32_t number, unsigned status, const std::string& reason) {
     const std::string said = response_excerpt(reason);
-    all_.push_back({number, std::to_string(status) + (said.empty() ? "" : ": " + said)});
+    const std::string status_text = std::to_string(status);
+    all_.push_back({number, status_text + (said.empty() ? "" : ": " + said), status_text});
     if (status != 413 && !blames_age_or_size(reason)) ++unexplained_;
     // Loki has one age limit for all streams, and another that depends on a stream's newest entry.
     const auto says = [&](const char* words) { return reason.find(words) != std::string::npos; };
@@ -54,8 +55,9 @@ class batch_refusals {
     for (std::uint32_t number = part.begin; number < part.end; ++number) {
       const std::string why =
           ids_[number].ms() < oldest_ms_ ? "timestamp too old" : "entry too far behind";
-      all_.push_back(
-          {number, "400: " + why + " (reported for a line with the same or a later timestamp)"});
+      all_.push_back({number,
+                      "400: " + why + " (reported for a line with the same or a later timestamp)",
+                      "400"});
     }
     return true;
   }

@@ -137,17 +137,20 @@ bool uses_setting(const std::string& address, const std::string& name) {
 result<> check_notifiers(const std::vector<std::string>& addresses, const settings& how,
                          const std::string& body_template) {
   for (const std::string& address : addresses) {
-    TRY(check_receiver_address(address, how));
+    const result<> valid = check_receiver_address(address, how);
+    if (valid) continue;
+    const bool is_valid_alone = check_receiver_address(address, {}).has_value();
+    return blame_key(is_valid_alone ? "settings" : "notify", valid.error());
   }
   if (addresses.empty()) return check_template(body_template, how);
   for (const auto& [name, value] : how) {
-    TRY(check_setting_is_used(addresses, name));
-    TRY(check_secret_has_one_server(addresses, name));
+    result<> valid = check_setting_is_used(addresses, name);
+    if (valid) valid = check_secret_has_one_server(addresses, name);
+    if (!valid) return blame_key("settings", valid.error());
   }
   if (!body_template.empty() && std::ranges::none_of(addresses, is_early_receiver)) {
-    return with_cause(
-        fail(errc::invalid, "template: only webhooks (http:// or https://) use a template"),
-        {causes::invalid_template});
+    return with_cause(invalid_key("template", "only webhooks (http:// or https://) use a template"),
+                      {causes::invalid_template});
   }
   return check_template(body_template, how);
 }

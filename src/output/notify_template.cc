@@ -76,7 +76,7 @@ error template_mistake(std::string_view text, std::size_t at, const std::string&
   });
   const error e = fail(errc::invalid, "template, line " + std::to_string(line) + ", column " +
                                           std::to_string(column + 1) + ": " + why);
-  return with_cause(e, {causes::invalid_template});
+  return with_cause(blame_key("template", e), {causes::invalid_template});
 }
 
 result<template_part> parse_placeholder(std::string_view text, std::size_t open) {

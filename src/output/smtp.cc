@@ -106,18 +106,15 @@ env::awaitable<result<>> smtp_session::start_tls() {
   if (!received_.empty()) {
     co_return fail(errc::invalid, "the server sent unencrypted data after it accepted STARTTLS");
   }
-  auto handshake = env::tls_client(env_, std::move(stream_), keys_, options_.server.host);
+  auto handshake =
+      env::tls_client(env_, std::move(stream_), keys_, options_.server.host, "smtp.ca.file");
   auto secured = co_await env::with_timeout(env_.loop, smtp_connect_wait, "the TLS handshake",
                                             std::move(handshake));
   if (secured) {
     stream_ = std::move(*secured);
     co_return result<>();
   }
-  error e = secured.error();
-  constexpr std::string_view flag = "-tls.ca";
-  const std::size_t at = e.what.find(flag);
-  if (at != std::string::npos) e.what.replace(at, flag.size(), "smtp.ca.file");
-  co_return e;
+  co_return secured.error();
 }
 
 env::awaitable<result<>> smtp_session::say_hello() {

@@ -83,4 +83,18 @@ error_cause older_cause(unsigned status, std::string_view sentence) {
   return {causes::unknown_parameter, {{"name", std::string(name)}}};
 }
 
+error with_older_key(error e) {
+  if (!error_position_of(e).key.empty()) return e;
+  const std::string message = e.what;
+  const std::size_t colon = message.find(": ");
+  const std::string key = message.substr(0, colon);
+  const bool is_key = key.find(' ') == key.npos || key.starts_with("panel ");
+  if (colon != message.npos && is_key) {
+    e.what.erase(0, colon + 2);
+    return at_key(key, std::move(e));
+  }
+  if (message.find("setting") != message.npos) return blame_key("settings", std::move(e));
+  return message.find("://") == message.npos ? e : blame_key("notify", std::move(e));
+}
+
 }  // namespace oklog

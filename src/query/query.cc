@@ -4,6 +4,7 @@
 #include <array>
 #include <optional>
 
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 #include "oklog/query/lists/inline_list.h"
 #include "oklog/query/record_cells.h"
@@ -35,8 +36,8 @@ bool flag(const parameters& params, std::string_view name) {
 }
 
 error bad_value(std::string_view name, std::string_view value, std::string_view expected) {
-  return fail(errc::invalid, "parsing '" + std::string(name) + "': " + excerpt(value) + ": " +
-                                 std::string(expected));
+  return at_parameter(std::string(name),
+                      fail(errc::invalid, excerpt(value) + ": " + std::string(expected)));
 }
 
 result<std::vector<std::string>> parse_topics(const parameters& params) {
@@ -194,7 +195,7 @@ result<> parse_conditions(const parameters& params, bool ignore_escapes, query& 
     return {};
   }
   const auto search = parse_searches(searches);
-  if (!search) return with_context("parsing 'search'", search.error());
+  if (!search) return at_parameter("search", search.error());
   TRY_LET(search_setting setting, setting_of_search(params, q));
   setting.ignore_escapes = ignore_escapes;
   lowered_search lowered = lower_search(*search, setting);
@@ -290,13 +291,13 @@ result<query> read_query(const parameters& params, wall_time now, list_ptr list,
   q.without_audit = first_of(params, "audit") == "no";
   q.disks_only = first_of(params, "bucket") && !flag(params, "bucket");
   auto extracted = extraction::make(all_of(params, "extract"), q.ignore_case);
-  if (!extracted) return with_context("parsing 'extract'", extracted.error());
+  if (!extracted) return at_parameter("extract", extracted.error());
   q.format_name = first_of(params, format_parameter).value_or("");
   q.extracted = extracted->with_formats(choice_for(q.format_name, {}));
   TRY(parse_conditions(params, ignore_escapes, q));
   if (const auto names = first_of(params, "fields")) {
     auto fields = parse_cell_names(*names);
-    if (!fields) return with_context("parsing 'fields'", fields.error());
+    if (!fields) return at_parameter("fields", fields.error());
     q.fields = std::move(*fields);
   }
   const bool lines = q.format == output_format::text || q.format == output_format::json;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "oklog/base/error_cause.h"
 #include "oklog/env/connect.h"
 #include "oklog/env/race.h"
 #include "oklog/env/resolve.h"
@@ -66,10 +67,10 @@ void ingester_finder::failed(const env::address& target, const error& why, bool 
   silence& last = silent_[format(target)];
   if (now < last.until) return;
   last.until = now + warning_pauses.after(last.warnings++);
-  env_.log.warn(connect_failure_message,
-                {{"target", format(target)},
-                 {"err", why.what},
-                 {"retrying", !may_be_final || why.code == errc::timeout}});
+  env_.log.warn(connect_failure_message, {{"target", format(target)},
+                                          {"err", why.what},
+                                          {"retrying", !may_be_final || why.code == errc::timeout},
+                                          {"refused", system_error_of(why) == ECONNREFUSED}});
 }
 
 env::awaitable<result<link_ptr>> ingester_finder::connect_at(ingester_target target,

@@ -4,6 +4,8 @@
 #include <cerrno>
 #include <system_error>
 
+#include "oklog/base/error_cause.h"
+
 namespace oklog::node {
 namespace {
 
@@ -23,11 +25,10 @@ void explain_denial(api::notice& warning, std::size_t denied, std::uint64_t unre
 std::size_t count_denied_files(env::filesystem& fs, const std::string& dir) {
   const auto entries = fs.list(dir);
   if (!entries) return 0;
-  const std::string denial = std::generic_category().message(EACCES);
   return static_cast<std::size_t>(std::ranges::count_if(*entries, [&](const env::dir_entry& e) {
     if (e.kind != env::file_kind::regular) return false;
     const auto file = fs.open_read(dir + "/" + e.name);
-    return !file && file.error().what.ends_with(denial);
+    return !file && system_error_of(file.error()) == EACCES;
   }));
 }
 

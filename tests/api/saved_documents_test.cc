@@ -71,7 +71,7 @@ std::string with_parameter(const std::string& name, const std::string& value) {
 
 TEST_CASE("saved: a saved search is rejected if it is invalid or too large") {
   const auto search = [](const std::string& t) { return refusal_in(check_saved("search", t)); };
-  const auto dashboard_document = [](const std::string& t) {
+  const auto dashboard_error = [](const std::string& t) {
     return refusal_in(check_saved("board", t));
   };
   std::string longest;
@@ -86,12 +86,12 @@ TEST_CASE("saved: a saved search is rejected if it is invalid or too large") {
     CHECK(search(search_text(wrong)).starts_with("query: "));
   }
   CHECK(search(board_text({})) == "unknown member \"panels\"");
-  CHECK(dashboard_document(board_text(std::vector<std::string>(24, "?q="))).empty());
-  CHECK(dashboard_document(board_text(std::vector<std::string>(25, "?q="))) == "too_many_panels");
-  CHECK(dashboard_document(board_text({"?q=", "x"})).starts_with("panel 2: query: "));
-  CHECK(dashboard_document(R"({"title":"x"})") == "panels: expected a list");
-  CHECK(dashboard_document(R"({"title":"x","panels":[1]})") == "panel 1: expected an object");
-  CHECK(dashboard_document(R"({"title":"x","panels":[{"kind":"pie","query":"?"}]})")
+  CHECK(dashboard_error(board_text(std::vector<std::string>(24, "?q="))).empty());
+  CHECK(dashboard_error(board_text(std::vector<std::string>(25, "?q="))) == "too_many_panels");
+  CHECK(dashboard_error(board_text({"?q=", "x"})).starts_with("panel 2: query: "));
+  CHECK(dashboard_error(R"({"title":"x"})") == "panels: expected a list");
+  CHECK(dashboard_error(R"({"title":"x","panels":[1]})") == "panel 1: expected an object");
+  CHECK(dashboard_error(R"({"title":"x","panels":[{"kind":"pie","query":"?"}]})")
             .starts_with("panel 1: kind"));
 }
 

@@ -282,7 +282,7 @@ TEST_CASE("status: the clients that different nodes have seen share one warning"
   cluster_status s = two_nodes();
   const auto warn = [&s](std::size_t node, const std::string& clients) {
     ordered_json& said = *s.answers[node].said;
-    said["attention"] = ordered_json::array({"no token: " + clients + ". Give them tokens"});
+    said["attention"] = ordered_json::array({"any wording"});
     said["attention_codes"][0] = {{"code", "open_line_clients"},
                                   {"values", {{"clients", clients}}}};
   };
@@ -290,21 +290,24 @@ TEST_CASE("status: the clients that different nodes have seen share one warning"
   warn(1, "b (write), c (write) and 2 more");
   CHECK(attention_of(s) ==
         std::vector<std::string>{
-            "no token: a (read), b (write), c (write) and others. Give them tokens"});
+            "these clients have access only through the 'open' line of the access file: a (read), "
+            "b (write), c (write) and others. Give them tokens (`oklog token`) before you delete "
+            "that line"});
   CHECK(status_screen(s).starts_with(
       "PROBLEM: The cluster needs attention because access still depends on the 'open' line. "));
 }
 
 namespace {
 
-// Returns a cluster whose first node reports this warning and this coverage about the node C.
+// Returns a cluster whose first node reports a warning and this coverage about the node C.
 cluster_status with_absent_node(const std::string& state, const std::string& code,
-                                const std::string& warning, const char* answers) {
+                                const char* answers) {
   cluster_status s = two_nodes();
   s.members.push_back(member("C", state));
   ordered_json& said = *s.answers[0].said;
-  said["attention"] = ordered_json::array({warning});
-  said["attention_codes"] = ordered_json::parse(R"([{"values":{"id":"C","api":"c:1"}}])");
+  said["attention"] = ordered_json::array({"any wording"});
+  said["attention_codes"] =
+      ordered_json::parse(R"([{"values":{"id":"C","api":"c:1","command":"`oklog forget C`"}}])");
   said["attention_codes"][0]["code"] = code;
   said["answers"] = ordered_json::parse(answers);
   return s;
@@ -323,12 +326,12 @@ TEST_CASE("status: a crashed node is described once, without a time in the futur
        "from_ms":31440000,"to_ms":32100000},
       {"kind":"node_down","node":"C","address":"c:1","role":"store","down_since_ms":31800000}]})";
   for (const char* answers : {of_older_node, reworded}) {
-    const cluster_status s =
-        with_absent_node("dead", "member_dead", "node C at c:1 is down. Restart it", answers);
+    const cluster_status s = with_absent_node("dead", "member_dead", answers);
     CHECK(attention_of(s) ==
           std::vector<std::string>{
               "01AAAAAAAA: node C at c:1 has been down since 1970-01-01T08:50:00Z, so lines that "
-              "it received after 1970-01-01T08:44:00Z may be missing. Restart it"});
+              "it received after 1970-01-01T08:44:00Z may be missing. Restart it. If its disk is "
+              "permanently lost, run `oklog forget C`"});
   }
 }
 
@@ -339,14 +342,14 @@ TEST_CASE("status: a stopped node is described once, and no claim is made about 
   const char* const reworded = R"({"coverage":"degraded","missing":["one"],"missing_details":[
       {"kind":"node_left","node":"C","address":"c:1","role":"store","down_since_ms":31800000}]})";
   for (const char* answers : {of_older_node, reworded}) {
-    cluster_status s = with_absent_node("left", "member_stopped",
-                                        "node C at c:1 was stopped. Restart it", answers);
+    cluster_status s = with_absent_node("left", "member_stopped", answers);
     for (member_answer& a : s.answers) {
       (*a.said)["share"] = {{"held_bytes", 1U}, {"missing_bytes", 0U}, {"surplus_bytes", 0U}};
     }
     CHECK(attention_of(s) ==
           std::vector<std::string>{
-              "01AAAAAAAA: node C at c:1 was stopped at 1970-01-01T08:50:00Z. Restart it"});
+              "01AAAAAAAA: node C at c:1 was stopped at 1970-01-01T08:50:00Z. Restart it. If it "
+              "will not return, run `oklog forget C` to replace its replicas immediately"});
     CHECK_THAT(status_screen(s), Catch::StartsWith("PROBLEM: 1 of 3 nodes is down (C). "));
     CHECK_THAT(status_screen(s), !Catch::Contains("No rebalancing"));
     (*s.answers[0].said)["answers"] = ordered_json::parse(R"({"coverage":"full","missing":[]})");
@@ -356,7 +359,7 @@ TEST_CASE("status: a stopped node is described once, and no claim is made about 
 
 TEST_CASE("status: a sentence that resembles one about an absent store is not taken for one",
           "[cmd]") {
-  const cluster_status s = with_absent_node("left", "other", "look", R"({"coverage":"partial",
+  const cluster_status s = with_absent_node("left", "other", R"({"coverage":"partial",
       "missing":["store C at c:1 left the cluster at 1970-01-01T08:50:00Z"],
       "missing_details":[{"kind":"unreadable"}]})");
   CHECK_THAT(status_screen(s), Catch::StartsWith("PROBLEM: The cluster needs attention"));

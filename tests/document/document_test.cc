@@ -69,8 +69,8 @@ TEST_CASE("editing dashboards never removes old versions of other kinds of docum
   const std::string body(text_bytes_max, 'x');
   for (std::uint64_t n = 0; n < 200; ++n) {
     if (n == 30) CHECK_FALSE(s.past_is_full());
-    const title dashboard_document{"board", std::to_string(n % 10)};
-    write(s, dashboard_document, text(body, in_force(s, dashboard_document)), 10 + n);
+    const title dashboard{"board", std::to_string(n % 10)};
+    write(s, dashboard, text(body, in_force(s, dashboard)), 10 + n);
   }
   CHECK(s.history(errors).size() == 2);
   CHECK(s.history({"board", "0"}).size() == 4);

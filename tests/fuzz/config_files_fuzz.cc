@@ -28,7 +28,8 @@ void check_message(const std::string& message) {
 
 void check_loader(const std::string& text) {
   const auto file = load_yaml(text);
-  for (const std::string& message : file ? file->mistakes : std::vector{file.error().what}) {
+  for (const error& mistake : file ? file->mistakes : std::vector{file.error()}) {
+    const std::string& message = mistake.what;
     ASSERT(message.starts_with("line "), "the message has a line number");
   }
   const auto config = input::read_config(text);
@@ -62,7 +63,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const result<> applied =
         apply_form(object, typed.form, typed.list ? typed.list->text() : "", receivers, now);
     if (!applied) {
-      check_message(typed.mistake(applied.error().what));
+      check_message(typed.mistake(applied.error()));
       continue;
     }
     ASSERT(form_of(*typed.kind, object.document).is_object(), "the document can be exported");

@@ -15,7 +15,8 @@ TEST_CASE("codes: tests/data/node_codes.json lists every message code with its E
           "[node]") {
   std::ifstream file(OKLOG_SOURCE_DIR "/tests/data/node_codes.json");
   json ours;
-  for (const auto& [code, text] : node::notice_templates) ours["notices"][std::string(code)] = text;
+  for (const api::notice_template& n : api::notice_templates)
+    ours["notices"][std::string(n.code)] = n.full_text();
   for (const loss::kind& k : loss::all_kinds()) {
     const std::string_view gap = k.remedy.empty() ? "" : ". ";
     ours["notices"][std::string(k.code)] = std::string(k.sentence).append(gap).append(k.remedy);
@@ -25,7 +26,7 @@ TEST_CASE("codes: tests/data/node_codes.json lists every message code with its E
   for (const document::refusal_template& r : document::refusal_templates)
     ours["document_refusals"][std::string(r.code)] = r.text;
   CHECK(json::diff(json::parse(file), ours).dump(2) == "[]");
-  CHECK(ours["notices"].size() == node::notice_templates.size() + loss::all_kinds().size());
+  CHECK(ours["notices"].size() == api::notice_templates.size() + loss::all_kinds().size());
   CHECK(ours["refusals"].size() == node::denied::all.size());
   CHECK(ours["document_refusals"].size() == document::refusal_templates.size());
 }

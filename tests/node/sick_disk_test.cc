@@ -2,6 +2,7 @@
 // remedy.
 #include <nlohmann/json.hpp>
 
+#include "env/posix_error.h"
 #include "node/disk/disk_watch.h"
 #include "node/disk/write_watch.h"
 #include "node/whole_nodes.h"
@@ -23,8 +24,8 @@ struct by_hand : env::clock {
 };
 
 // Returns the advice for an error message of a real disk, which the simulated disk cannot produce.
-std::string trouble(const std::string& why, env::disk_space space = {1, 2}) {
-  return node::trouble_of("data/store", space, fail(errc::io, "write data/store/x: " + why));
+std::string trouble(int number, env::disk_space space = {1, 2}) {
+  return node::trouble_of("data/store", space, env::file_error("write", "data/store/x", number));
 }
 
 }  // namespace
@@ -88,11 +89,11 @@ TEST_CASE(
 
 TEST_CASE("disk trouble: the suggested fix depends on the error that the disk returned", "[node]") {
   CHECK(node::trouble_of("data/store", env::disk_space{1, 2}, {}).empty());
-  CHECK_THAT(trouble("File too large"), Catch::Contains("prlimit --fsize=unlimited"));
-  CHECK_THAT(trouble("Disk quota exceeded"), Catch::Contains("quota of the user"));
-  CHECK_THAT(trouble("Permission denied"), Catch::Contains("permission to write to the directory"));
-  CHECK_THAT(trouble("Input/output error"), Catch::Contains("Check dmesg"));
-  CHECK_THAT(trouble("No space left on device"), Catch::Contains("free up disk space"));
+  CHECK_THAT(trouble(EFBIG), Catch::Contains("prlimit --fsize=unlimited"));
+  CHECK_THAT(trouble(EDQUOT), Catch::Contains("quota of the user"));
+  CHECK_THAT(trouble(EACCES), Catch::Contains("permission to write to the directory"));
+  CHECK_THAT(trouble(EIO), Catch::Contains("Check dmesg"));
+  CHECK_THAT(trouble(ENOSPC), Catch::Contains("free up disk space"));
   const result<env::disk_space> gone = fail(errc::not_found, "statvfs data/store: it is gone");
   CHECK_THAT(node::trouble_of("data/store", gone, {}), Catch::Contains("restore the directory"));
 }

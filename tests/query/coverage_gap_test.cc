@@ -101,4 +101,20 @@ TEST_CASE("coverage gaps: any mixture of the older phrases yields a gap that can
   }
 }
 
+TEST_CASE("older sentences: the invalid key is found in an older node's message", "[query]") {
+  const auto position_in = [](const char* message) {
+    const error e = with_older_key(fail(errc::invalid, message));
+    CHECK(e.what == message);
+    return error_position_of(e);
+  };
+  CHECK(position_in("more_than: expected a whole number").key == "more_than");
+  CHECK(position_in("more_than: expected a whole number").reason == "expected a whole number");
+  CHECK(position_in("panel 2: kind: expected bars").key == "panel 2");
+  CHECK(position_in("none of these receivers uses the setting x").key == "settings");
+  CHECK(position_in("ftp://a cannot receive alerts").key == "notify");
+  CHECK(position_in("this node must be upgraded first").key.empty());
+  CHECK(error_position_of(with_older_key(blame_key("notify", fail(errc::invalid, "a: b")))).key ==
+        "notify");
+}
+
 }  // namespace oklog::gap_tests

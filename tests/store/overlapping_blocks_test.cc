@@ -258,11 +258,12 @@ TEST_CASE_METHOD(workshop, "E9: a file that is sorted by service stays that way 
                  "[store]") {
   plain_records all = turns(3, 0, 3000);
   std::vector<batch> blocks = blocks_of(all, 400);
-  const plain_record client_principal{ulid::make(first_ms + 5000, 99, 1), "pods",
-                                      R"({"secret":"of one line"})"};
-  blocks[2].add({client_principal.id, client_principal.topic, client_principal.text, false});
+  const plain_record other_stream_record{ulid::make(first_ms + 5000, 99, 1), "pods",
+                                         R"({"secret":"of one line"})"};
+  blocks[2].add(
+      {other_stream_record.id, other_stream_record.topic, other_stream_record.text, false});
   const segment_ptr s = put(blocks, GENERATE(false, true));
-  const erased_records listed({key_of_plain(client_principal), key_of_plain(all[100])});
+  const erased_records listed({key_of_plain(other_stream_record), key_of_plain(all[100])});
   all.erase(all.begin() + 100);
   const segment_ptr made =
       write_without(disk, {"/s", new_store_id}, s, find_erased_holding(*s, listed).value()).value();

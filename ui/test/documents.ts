@@ -17,6 +17,7 @@ export class Documents {
   missing: string[] = [];
   supportsHours = true;
   refusal = ""; // The error message with which changes are rejected.
+  invalidKey = ""; // The key of the document that this error blames, if any.
   refused?: RegExp; // Matches the "alert/NAME" keys whose changes are rejected. Undefined means all.
   private versions = 0;
 
@@ -55,7 +56,10 @@ export class Documents {
     for await (const chunk of req) chunks.push(chunk as Buffer);
     const is = this.all.get(`${kind}/${name}`);
     const fits = req.headers["if-none-match"] === "*" ? !is : is?.version === req.headers["if-match"];
-    if (this.refusal && (this.refused?.test(`${kind}/${name}`) ?? true)) return void res.writeHead(400, { "Content-Type": "text/plain" }).end(`${this.refusal}\n`);
+    if (this.refusal && (this.refused?.test(`${kind}/${name}`) ?? true)) {
+      const cause = this.invalidKey ? { "X-Oklog-Refusal": "invalid_value", "X-Oklog-Refusal-Values": `key=${this.invalidKey}&reason=` } : {};
+      return void res.writeHead(400, { "Content-Type": "text/plain", ...cause }).end(`${this.refusal}\n`);
+    }
     if (!fits) return say(is ? 409 : 404, is ?? {});
     if (req.method === "DELETE") this.all.delete(`${kind}/${name}`);
     const text = Buffer.concat(chunks).toString();

@@ -13,6 +13,7 @@
 #include "cmd/oklog/verbs.h"
 #include "oklog/access/rules.h"
 #include "oklog/base/ascii.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
 #include "oklog/env/real.h"
 #include "oklog/query/terminal.h"
@@ -116,12 +117,6 @@ std::string make_line(const token_flags& t, const std::string& hash, const std::
   return line;
 }
 
-// Removes a prefix such as "line 7: " from an error about the new entry.
-std::string without_line(const std::string& what) {
-  const std::size_t colon = what.find(": ");
-  return what.starts_with("line ") && colon != what.npos ? what.substr(colon + 2) : what;
-}
-
 // Appends the line only if the access file remains valid. A partial write is rolled back.
 result<> add_line(env::filesystem& fs, const std::string& file, const std::string& line) {
   const auto path = fs.real_path(file);
@@ -145,7 +140,7 @@ result<> add_line(env::filesystem& fs, const std::string& file, const std::strin
     const std::string& why = after.error().what;
     const auto before = access::rules::parse(text);
     const bool was_wrong = !before && before.error().what == why;
-    return fail(errc::invalid, was_wrong ? file + ": " + why : without_line(why));
+    return fail(errc::invalid, was_wrong ? file + ": " + why : message_without_line(after.error()));
   }
   TRY_LET(const auto out, fs.open_append(*path));
   auto written = out->append(added);
@@ -202,7 +197,7 @@ int run_token(const std::vector<std::string>& args) {
   const std::string token = access::make_token(draw_seed());
   const std::string line = make_line(t, access::token_hash(token), until);
   if (const auto rules = access::rules::parse(line); !rules) {
-    return say("token", without_line(rules.error().what), exit_usage);
+    return say("token", message_without_line(rules.error()), exit_usage);
   }
   if (!t.add.empty()) {
     if (const auto added = add_line(world.env().fs, t.add, line); !added) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cmd/oklog/flags.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf8.h"
@@ -23,7 +24,7 @@ bool is_about_agents(const std::string& key) {
 }
 
 error wrong_at(const yaml_node& node, const std::string& what) {
-  return fail(errc::invalid, "line " + std::to_string(node.line) + ": " + what);
+  return invalid_line(node.line, what);
 }
 
 // Returns true for booleans and integers. Other values stay strings, so that they are not altered.
@@ -116,21 +117,17 @@ result<> check_typed(const yaml_node& node) {
       say(running_verb(), "warning: " + doubt, exit_done);
     return {};
   }
-  std::string why = read.error().what;
-  for (const std::string_view place : {"inputs[0].", "inputs[0]: "}) {
-    const std::size_t at = why.find(place);
-    if (at != why.npos) why.erase(at, place.size());
-  }
-  return fail(errc::invalid, std::move(why));
+  return input::without_input_index(read.error());
 }
 
-// Adds the line number of the key that `why` begins with.
-error with_line(const yaml_node& node, const std::string& why) {
-  const std::string member = why.substr(0, why.find_first_of(":.[ "));
+// Adds the line number of the error's key.
+error with_line(const yaml_node& node, const error& failure) {
+  const std::string& key_path = error_position_of(failure).key;
+  const std::string member = key_path.substr(0, key_path.find_first_of(".["));
   for (const auto& entry : node.entries) {
-    if (entry.key.text == member) return wrong_at(entry.key, why);
+    if (entry.key.text == member) return wrong_at(entry.key, failure.what);
   }
-  return wrong_at(node, why);
+  return wrong_at(node, failure.what);
 }
 
 result<typed_input> read_typed(const yaml_node& node) {
@@ -154,8 +151,8 @@ result<typed_input> read_typed(const yaml_node& node) {
   json_in_lines all;
   TRY(all.add_members(node, 0, [](const std::string& key) { return key != "name"; }));
   auto read = fleet::parse_input_document(json_text(parse_ordered_json(all.text())));
-  if (!read) return with_line(node, read.error().what);
-  if (auto open = fleet::check_no_secrets(*read); !open) return with_line(node, open.error().what);
+  if (!read) return with_line(node, read.error());
+  if (auto open = fleet::check_no_secrets(*read); !open) return with_line(node, open.error());
   TRY(check_typed(node));
   out.is = std::move(*read);
   return out;

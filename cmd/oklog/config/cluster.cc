@@ -7,6 +7,8 @@
 #include "features/drop/drop_api.h"
 #include "oklog/api/call.h"
 #include "oklog/api/document_api.h"
+#include "oklog/base/error_cause.h"
+#include "oklog/query/older_sentences.h"
 
 namespace oklog::cmd {
 namespace {
@@ -26,7 +28,11 @@ env::awaitable<result<std::string>> config_cluster::ask(http::client_request wha
                               .unknown_route = errc::unavailable,
                               .feature = "this `oklog config` request",
                               .unanswered = about_usual_node};
-  return api::call(by.with(api::peer_timeouts(config_response_wait)), std::move(what), terms);
+  auto calling =
+      api::call(by.with(api::peer_timeouts(config_response_wait)), std::move(what), terms);
+  result<std::string> body = co_await std::move(calling);
+  if (body || body.error().code != errc::invalid) co_return body;
+  co_return with_older_key(with_position_from_values(body.error()));
 }
 
 env::awaitable<result<std::string>> config_cluster::ask(http::method how, std::string target,

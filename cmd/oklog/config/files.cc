@@ -14,6 +14,7 @@
 #include "oklog/api/hashed_files_api.h"
 #include "oklog/api/list_api.h"
 #include "oklog/base/ascii.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf16.h"
 #include "oklog/base/utf8.h"
@@ -28,7 +29,7 @@ constexpr std::size_t yaml_bytes_max = std::size_t{32} << 20;
 constexpr int yaml_folder_depth_max = 8;
 
 error yaml_mistake(const yaml_node& node, const std::string& why) {
-  return fail(errc::invalid, "line " + std::to_string(node.line) + ": " + why);
+  return invalid_line(node.line, why);
 }
 
 // Returns the key and adds it to `seen`. Fails if the key is unknown.
@@ -103,8 +104,9 @@ class config_reader {
  private:
   void note(const result<>& outcome) {
     if (outcome) return;
-    const std::string& why = outcome.error().what;
-    into_.mistakes.push_back(file_ + (why.starts_with("line ") ? ":" + why.substr(5) : ": " + why));
+    const int line = error_position_of(outcome.error()).line;
+    const std::string place = line == 0 ? file_ : file_ + ":" + std::to_string(line);
+    into_.mistakes.push_back(place + ": " + message_without_line(outcome.error()));
   }
 
   std::string path_beside(const std::string& path) const {
@@ -189,17 +191,14 @@ class config_reader {
     return {};
   }
 
-  result<> read_panels(const yaml_node& key, const yaml_node& value,
-                       typed_object& dashboard_document) {
+  result<> read_panels(const yaml_node& key, const yaml_node& value, typed_object& dashboard) {
     if (!value.is_list()) return yaml_mistake(key, "panels: expected a list");
     for (const yaml_node& one : value.items) {
       if (!one.is_map()) return yaml_mistake(one, "expected a panel, such as `- title: Errors`");
       typed_object panel;
       TRY(read_members(config_panel, one, panel));
-      dashboard_document.form["panels"].push_back(std::move(panel.form));
-      dashboard_document
-          .lines["panel " + std::to_string(dashboard_document.form["panels"].size())] =
-          panel.lines[""];
+      dashboard.form["panels"].push_back(std::move(panel.form));
+      dashboard.lines["panel " + std::to_string(dashboard.form["panels"].size())] = panel.lines[""];
     }
     return {};
   }
@@ -347,7 +346,7 @@ result<std::string> read_yaml_from_stdin() {
   std::string bytes;
   for (char c = 0; std::cin.get(c); bytes += c) {
     if (bytes.size() == yaml_bytes_max)
-      return fail(errc::invalid, "the file is larger than 32 MiB");
+      return fail(errc::invalid, "stdin: the file is larger than 32 MiB");
   }
   return bytes;
 }
@@ -357,7 +356,8 @@ result<> read_config_path(env::filesystem& fs, const std::string& path, config_f
   const auto facts = fs.facts_of(path);
   if (path != "-" && facts && facts->kind == env::file_kind::directory) {
     TRY(find_yaml_files(fs, path, 0, files));
-    if (files.empty()) return fail(errc::invalid, "the directory has no *.yaml or *.yml files");
+    if (files.empty())
+      return fail(errc::invalid, path + ": the directory has no *.yaml or *.yml files");
   } else {
     files.push_back(path);
   }
@@ -439,30 +439,27 @@ void append_yaml(std::string& out, const ordered_json& value, std::size_t indent
 
 }  // namespace
 
-std::string typed_object::mistake(const std::string& why) const {
-  std::string key = why.substr(0, why.find_first_of(":.,"));
-  const std::string rest = why.substr(key.size());
-  if (key == "settings") key = "set";
-  if (key == "min_lines") key = "min-lines";
-  if (key == "topics") key = "topic";
-  if (key.ends_with("_than")) key = key.ends_with("more_than") ? "more-than" : "fewer-than";
-  auto line = lines.find(key);
-  // Errors about destinations do not begin with a key, so infer the key from the message.
-  if (line == lines.end() && why.find("setting") != why.npos) line = lines.find("set");
-  if (line == lines.end() && why.find("://") != why.npos) line = lines.find("notify");
-  if (line == lines.end()) line = lines.find("");
-  return file + ":" + std::to_string(line->second) + ": " + std::string(kind->noun) + " " +
-         excerpt(name) + ": " + key + rest;
+std::string typed_object::mistake(const error& failure) const {
+  // These keys have different names in a stored document and in a file.
+  static const std::map<std::string_view, std::string> file_keys{
+      {"settings", "set"},        {"min_lines", "min-lines"},   {"topics", "topic"},
+      {"more_than", "more-than"}, {"fewer_than", "fewer-than"}, {"each_more_than", "more-than"}};
+  const error_position& position = error_position_of(failure);
+  const auto renamed = file_keys.find(position.key);
+  const bool is_renamed = renamed != file_keys.end();
+  const std::string& key = is_renamed ? renamed->second : position.key;
+  const std::string message =
+      is_renamed && !position.reason.empty() ? key + ": " + position.reason : failure.what;
+  const int line = lines.at(lines.contains(key) ? key : "");
+  return file + ":" + std::to_string(line) + ": " + std::string(kind->noun) + " " + excerpt(name) +
+         ": " + message;
 }
 
 config_files read_config_files(env::filesystem& fs, const std::vector<std::string>& paths) {
   config_files all;
   for (const std::string& path : paths) {
     const result<> read = read_config_path(fs, path, all);
-    if (read) continue;
-    const std::string& why = read.error().what;
-    all.mistakes.push_back(why.find(path) == why.npos ? with_context(path, read.error()).what
-                                                      : why);
+    if (!read) all.mistakes.push_back(read.error().what);
   }
   return all;
 }

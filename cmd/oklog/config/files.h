@@ -22,7 +22,7 @@ struct typed_object {
   std::map<std::string, int> lines;  // Each key's line number. "" is the whole object.
 
   // Formats an error as "FILE:LINE: KIND NAME: why". LINE locates the key that `why` begins with.
-  std::string mistake(const std::string& why) const;
+  std::string mistake(const error& failure) const;
 };
 
 struct config_files {

@@ -15,6 +15,7 @@
 #include "oklog/api/hashed_files_api.h"
 #include "oklog/api/saved_question.h"
 #include "oklog/base/ascii.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/percent.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf8.h"
@@ -34,10 +35,6 @@ std::vector<std::string> config_keys(std::string_view words) {
   std::vector<std::string> keys;
   while (!words.empty()) keys.emplace_back(take_until(words, ' '));
   return keys;
-}
-
-error wrong_config_key(const std::string& key, const std::string& why) {
-  return fail(errc::invalid, key + ": " + why);
 }
 
 void put_unless_empty(ordered_json& to, const std::string& key, const ordered_json& value) {
@@ -116,11 +113,7 @@ error blame_query_key(const ordered_json& form, const error& why) {
     const std::string keys = key == "topic" ? key : key + " regex i extract";
     const auto alone = api::parse_saved_query(query_string_of(form, keys));
     if (alone || !form.contains(key)) continue;
-    std::string what = alone.error().what;
-    for (const std::string& head : {std::string("question: "), "parsing '" + key + "': "}) {
-      if (what.starts_with(head)) what.erase(0, head.size());
-    }
-    return wrong_config_key(key, what);
+    return invalid_key(key, message_without_key(alone.error()));
   }
   return why;
 }
@@ -157,14 +150,13 @@ result<std::string> page_query_to_store(const ordered_json& form, const ordered_
     if (same && one.contains("query")) return text_in(one, "query");
   }
   if (list_in(form, "q").size() > 1) {
-    return wrong_config_key("q",
-                            "the web UI accepts only one value. Use `search: a OR b` instead.");
+    return invalid_key("q", "the web UI accepts only one value. Use `search: a OR b` instead.");
   }
   const std::string window = text_in(form, "window");
   if (!window.empty() && !is_among(window, "5m 15m 1h 12h 1d 3d 7d")) {
-    return wrong_config_key("window",
-                            "expected 5m, 15m, 1h, 12h, 1d, 3d or 7d. For another "
-                            "period, use `from`.");
+    return invalid_key("window",
+                       "expected 5m, 15m, 1h, 12h, 1d, 3d or 7d. For another "
+                       "period, use `from`.");
   }
   const auto valid = api::parse_saved_query(query_string_of(form, rule_query_keys));
   if (!valid) return blame_query_key(form, valid.error());
@@ -293,7 +285,7 @@ result<> apply_alert_form(ordered_json& document, const ordered_json& form,
     document[alert_member(key)] = form[key];
     if (!is_alert_period(key)) continue;
     const auto period = parse_long_duration(text_in(form, key));
-    if (!period) return with_context(key, period.error());
+    if (!period) return at_key(key, period.error());
     document[key] = standing::short_duration(*period);
   }
   // The node keeps the stored "mutes" and "repeat" if they are omitted, and removes them if null.
@@ -309,7 +301,7 @@ result<> apply_alert_form(ordered_json& document, const ordered_json& form,
   TRY(standing::resolve_receivers(rule, receivers));
   if (const auto unknown = std::ranges::find_if(rule.notify, document::valid_name);
       unknown != rule.notify.end()) {
-    return wrong_config_key("notify", "there is no receiver named " + *unknown);
+    return invalid_key("notify", "there is no receiver named " + *unknown);
   }
   document.update(parse_ordered_json(standing::to_json(rule)));
   return {};
@@ -318,7 +310,7 @@ result<> apply_alert_form(ordered_json& document, const ordered_json& form,
 result<> apply_output_form(ordered_json& document, const ordered_json& form, wall_time now) {
   set_list_member(document, form);
   const auto from = parse_from(typed_time(form.value("from", "now"), false, now).text, now);
-  if (!from) return with_context("from", from.error());
+  if (!from) return at_key("from", from.error());
   if (!document.contains("from")) {
     document["from"] = format_rfc3339(from_unix_ms(static_cast<std::int64_t>(from->ms())));
   }
@@ -333,7 +325,7 @@ result<> apply_drop_form(ordered_json& document, const ordered_json& form, std::
   if (form.contains("list") && list_text.empty()) {
     list_text = text_in(document, "entries");
     if (std::string(list_reference) + api::hashed_name(list_text) != text_in(form, "list")) {
-      return wrong_config_key(
+      return invalid_key(
           "list", "the cluster does not have this list. Give the path of the list's file instead.");
     }
   }
@@ -347,8 +339,7 @@ result<> apply_drop_form(ordered_json& document, const ordered_json& form, std::
   if (list_text.ends_with('\n')) more.push_back("list=" + list_text);
   // Reject empty values, so that an unset variable in a generated file cannot broaden the rule.
   for (const char* key : {"keep", "by", "above"}) {
-    if (member_in(form, key) == ordered_json(""))
-      return wrong_config_key(key, "the value is empty");
+    if (member_in(form, key) == ordered_json("")) return invalid_key(key, "the value is empty");
   }
   TRY_LET(const drop::terms what,
           drop::read_terms(std::move(topics), "", text_in(form, "keep"), text_in(form, "by"),
@@ -360,7 +351,7 @@ result<> apply_drop_form(ordered_json& document, const ordered_json& form, std::
 
 result<> apply_keep_form(config_object& object, const ordered_json& form) {
   if (text_in(form, "disk").empty()) {
-    return wrong_config_key("disk", "a retention rule requires a period, such as `disk: 30d`");
+    return invalid_key("disk", "a retention rule requires a period, such as `disk: 30d`");
   }
   const std::string bucket = text_in(form, "bucket");
   TRY_LET(const api::keep_change read, api::read_keep_change(object.name, text_in(form, "disk"),
@@ -380,8 +371,7 @@ result<> apply_saved_form(config_object& object, const ordered_json& form) {
   }
   for (const ordered_json& panel : list_in(form, "panels")) {
     const auto text = page_query_to_store(panel, list_in(object.document, "panels"));
-    if (!text)
-      return with_context("panel " + std::to_string(next["panels"].size() + 1), text.error());
+    if (!text) return at_key("panel " + std::to_string(next["panels"].size() + 1), text.error());
     next["panels"].push_back(ordered_json{{"title", text_in(panel, "title")},
                                           {"kind", panel.value("kind", "bars")},
                                           {"query", *text}});

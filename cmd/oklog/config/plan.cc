@@ -8,6 +8,7 @@
 #include "cmd/oklog/keep/keep_screen.h"
 #include "cmd/oklog/standing/standing_flags.h"
 #include "oklog/api/saved_question.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/percent.h"
 #include "oklog/base/text.h"
 #include "oklog/query/terminal.h"
@@ -86,14 +87,14 @@ class config_planner {
     if (needed && *needed) plan_.changes.push_back(change);
     if (needed) co_return result<>{};
     if (needed.error().code != errc::invalid) co_return needed.error();
-    std::string why = needed.error().what;
+    std::string why =
+        change.typed == nullptr ? needed.error().what : change.typed->mistake(needed.error());
     why = without_form_secrets(why, form_of(*change.after.kind, change.after.document),
                                files_.secrets);
     if (change.typed == nullptr) {
       plan_.mistakes.push_back("-prune cannot remove " + change.title() + ": " + why);
     } else {
-      why = without_form_secrets(why, change.typed->form, files_.secrets);
-      plan_.mistakes.push_back(change.typed->mistake(why));
+      plan_.mistakes.push_back(without_form_secrets(why, change.typed->form, files_.secrets));
     }
     co_return result<>{};
   }
@@ -161,7 +162,7 @@ class config_planner {
             (w.code == "where_syntax" || w.code == "network_as_text")) {
           change.preview += wrapped(w.text, "warning: ");
         } else {
-          (void)say("config", "warning: " + change.typed->mistake(w.parameter + ": " + w.text),
+          (void)say("config", "warning: " + change.typed->mistake(invalid_key(w.parameter, w.text)),
                     exit_done);
         }
       }

@@ -4,6 +4,7 @@
 
 #include "cmd/oklog/config/object.h"
 #include "oklog/base/ascii.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/secret_names.h"
 #include "oklog/base/text.h"
 #include "oklog/output/output.h"
@@ -121,9 +122,8 @@ result<> restore_values(const std::string& key, const std::vector<ordered_json*>
     if (stored != wanted) {
       const char* const why = stored < wanted ? "the cluster has no stored value for it"
                                               : "it matches several stored values";
-      return fail(errc::invalid, key + ": the secret in \"" + excerpt(look) +
-                                     "\" is omitted, but " + why +
-                                     ". Use {file: PATH} or {env: NAME} to supply it.");
+      return invalid_key(key, "the secret in \"" + excerpt(look) + "\" is omitted, but " + why +
+                                  ". Use {file: PATH} or {env: NAME} to supply it.");
     }
     const auto found = std::ranges::find_if(unclaimed, fits);
     *value = *found;

@@ -147,12 +147,11 @@ std::string stored_lines_text(const api::stored_lines& stored) {
 // If the note ends with a command, prints the command on its own line so that it is easy to copy.
 std::string note_lines(const api::notice& note) {
   const std::string text = printable(note.text);
-  const std::size_t quote = text.rfind(" `");
-  if (!note.values.contains("command") || quote == text.npos || !text.ends_with('`')) {
-    return wrapped(text, "! ");
-  }
-  return wrapped(text.substr(0, quote) + ":", "! ") + "    " +
-         printable(note.values.at("command")) + "\n";
+  if (!note.values.contains("command")) return wrapped(text, "! ");
+  const std::string command = printable(note.values.at("command"));
+  const std::string ending = " `" + command + "`";
+  if (!text.ends_with(ending)) return wrapped(text, "! ");
+  return wrapped(text.substr(0, text.size() - ending.size()) + ":", "! ") + "    " + command + "\n";
 }
 
 std::string effect_line(const api::keep_plan& plan) {

@@ -59,7 +59,7 @@ class sentence_logger final : public logger {
   // Reports refused connections only once in total, because one node may have several addresses.
   void report_connect_failure(const std::string& target, const log_entry& entry) {
     const std::string why = entry.field("err");
-    const bool no_node = why.ends_with("Connection refused");
+    const bool no_node = entry.field("refused") == "true";
     if (connect_errors_.size() >= printed_problems_max) return;
     if (!connect_errors_.insert(no_node ? "" : why).second) return;
     std::string text = "cannot connect to " + target;

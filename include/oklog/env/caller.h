@@ -16,10 +16,14 @@ namespace oklog::env {
 
 class tls_keys;
 
+inline constexpr const char* default_ca_setting = "-tls.ca";
+
 // The arguments for tls_client().
 struct tls_start {
   std::shared_ptr<const tls_keys> keys;  // Never null.
   std::string host;                      // The name that the peer's certificate must have.
+  // The flag or setting that an error suggests if the peer's CA is not trusted.
+  const char* ca_setting = default_ca_setting;
 };
 
 // A request that is about to be sent.

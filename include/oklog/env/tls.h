@@ -14,6 +14,7 @@
 
 #include "oklog/base/metrics.h"
 #include "oklog/base/time.h"
+#include "oklog/env/caller.h"
 #include "oklog/env/env.h"
 
 namespace oklog::env {
@@ -61,7 +62,8 @@ result<std::shared_ptr<const tls_keys>> read_tls_keys(const tls_texts& pem);
 awaitable<result<std::unique_ptr<stream>>> tls_client(environment env,
                                                       std::unique_ptr<stream> plain,
                                                       std::shared_ptr<const tls_keys> keys,
-                                                      std::string host);
+                                                      std::string host,
+                                                      const char* ca_setting = default_ca_setting);
 
 struct tls_counters {
   counter handshakes;

@@ -71,6 +71,8 @@ struct agent_config {
 
 // Parses a config. On failure, the `invalid` error gives the line, the key and the expected value.
 result<agent_config> read_config(std::string_view text, const config_variables& variables = {});
+// Removes "inputs[0]" from the key in an error of read_config(), for a text with only one input.
+error without_input_index(const error& failure);
 // Returns the flags that can be read from the text, without expanding or validating anything.
 std::vector<config_flag> peek_flags(std::string_view text);
 

@@ -32,6 +32,8 @@ struct terms {
 struct refused_record {
   std::uint32_t number = 0;  // The record's index in its batch.
   std::string why;           // The reason that the destination gave.
+  // The HTTP status and the error type, if there are any. Unlike `why`, it never quotes the line.
+  std::string status = {};
 };
 
 class output {

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "oklog/base/byte_count.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/json_fields.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf8.h"
@@ -53,8 +54,8 @@ result<std::uint32_t> read_kept_share(std::string_view text) {
   if (end == &text.back() && *end == '%' && ppm >= 1 && ppm < million) {
     return static_cast<std::uint32_t>(ppm);
   }
-  return fail(errc::invalid,
-              "keep: expected a percentage of at least 0.0001% and less than 100%, such as 1%");
+  return invalid_key("keep",
+                     "expected a percentage of at least 0.0001% and less than 100%, such as 1%");
 }
 
 result<std::uint64_t> read_kept_rate(std::string_view text) {
@@ -63,49 +64,47 @@ result<std::uint64_t> read_kept_rate(std::string_view text) {
     const auto bytes = parse_bytes(text.substr(0, text.size() - 2));
     if (bytes && *bytes > 0) return *bytes;
   }
-  return fail(errc::invalid, "above: expected a rate such as 5MB/s");
+  return invalid_key("above", "expected a rate such as 5MB/s");
 }
 
 // Rejects mistyped or empty parameters, because ignoring them would make the rule drop more lines.
 result<> check_further_parameters(const parameters& all) {
   for (const auto& [name, value] : all) {
     if (!chooses_lines(name) || name == "topic") {
-      return fail(errc::invalid, excerpt(name) + ": unknown or duplicate parameter");
+      return invalid_key(excerpt(name), "unknown or duplicate parameter");
     }
     if (value.empty() || !valid_utf8(value))
-      return fail(errc::invalid, name + ": the value is empty or is not valid UTF-8");
+      return invalid_key(name, "the value is empty or is not valid UTF-8");
   }
   if (inline_list_bytes(all) <= rule_list_bytes_max) return {};
-  return fail(errc::invalid, "list: the list is larger than 16 KiB. Split it across several rules");
+  return invalid_key("list", "the list is larger than 16 KiB. Split it across several rules");
 }
 
 result<> check_drop_terms(const terms& what) {
   if (what.topics.size() > rule_topics_max) {
-    return fail(errc::invalid, "topic: too many topics. The maximum for one rule is " +
-                                   std::to_string(rule_topics_max));
+    return invalid_key(
+        "topic", "too many topics. The maximum for one rule is " + std::to_string(rule_topics_max));
   }
   for (const std::string& topic : what.topics) {
-    if (!valid_topic(topic)) return fail(errc::invalid, "topic: invalid name " + excerpt(topic));
+    if (!valid_topic(topic)) return invalid_key("topic", "invalid name " + excerpt(topic));
     if (topic == audit_topic)
-      return fail(errc::invalid, "topic: lines in the audit topic cannot be dropped");
+      return invalid_key("topic", "lines in the audit topic cannot be dropped");
   }
   if (!what.by.empty() && what.keep_ppm == 0 && what.above == 0) {
-    return fail(
-        errc::invalid,
-        "by: requires keep or above, because it groups lines for sampling or rate limiting");
+    return invalid_key(
+        "by", "requires keep or above, because it groups lines for sampling or rate limiting");
   }
   if (what.above > 0 && combined_fields(what.by).size() > 1) {
-    return fail(errc::invalid, "by: a rate limit can be grouped by only one field");
+    return invalid_key("by", "a rate limit can be grouped by only one field");
   }
-  if (what.by.size() > field_name_bytes_max)
-    return fail(errc::invalid, "by: the field name is too long");
+  if (what.by.size() > field_name_bytes_max) return invalid_key("by", "the field name is too long");
   if (what.keep_ppm > 0 && what.above > 0) {
     return fail(errc::invalid, "keep and above cannot be combined. Add a separate rule for each");
   }
   TRY(check_further_parameters(further_parameters(what)));
   TRY_LET(const query q, unbound_query_of(what));
   if (q.extracted.find(what.by) != nullptr)
-    return fail(errc::invalid, "by: extracted fields are not supported");
+    return invalid_key("by", "extracted fields are not supported");
   return {};
 }
 

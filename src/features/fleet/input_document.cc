@@ -6,6 +6,7 @@
 
 #include "features/fleet/object_reader.h"
 #include "oklog/base/ascii.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/document/document.h"
 #include "oklog/query/terminal.h"
 
@@ -37,8 +38,8 @@ result<> check_spelling(std::string_view name) {
     if (folded == s.typed) meant = s.meant;
   }
   if (meant.empty()) return {};
-  return fail(errc::invalid,
-              excerpt(name, 64) + ": unknown key. Did you mean \"" + std::string(meant) + "\"?");
+  return invalid_key(excerpt(name, 64),
+                     "unknown key. Did you mean \"" + std::string(meant) + "\"?");
 }
 
 selection read_selection(object_reader& from) {
@@ -129,9 +130,9 @@ result<input_document> parse_input_document(std::string_view json) {
     if (is_fleet_member(name)) continue;
     // Nodes of release 0.4.0 reject the key "host", so they could not distribute such an input.
     if (name == "host" && value.is_object()) {
-      return fail(errc::invalid,
-                  "host: a fleet input cannot collect host metrics. Put this input in the agent's "
-                  "own configuration file");
+      return invalid_key("host",
+                         "a fleet input cannot collect host metrics. Put this input in the agent's "
+                         "own configuration file");
     }
     TRY(check_spelling(name));
   }

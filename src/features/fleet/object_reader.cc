@@ -19,40 +19,39 @@ std::string shortened(std::string text, std::size_t bytes_max) {
 object_reader::object_reader(const ordered_json& object, const std::string& where)
     : object_(object), where_(where.empty() ? "" : where + ".") {
   if (object.is_object()) return;
-  wrong_ = where.empty() ? "expected a JSON object" : where + ": expected an object";
+  refuse("", where.empty() ? "expected a JSON object" : "expected an object");
 }
 
 void object_reader::refuse(std::string_view name, const std::string& why) {
-  if (!wrong_.empty()) return;
-  wrong_ = where_ + std::string(name);
-  if (name.empty() && !where_.empty()) wrong_.pop_back();
-  wrong_ += (wrong_.empty() ? "" : ": ") + why;
+  if (failure_) return;
+  std::string key = where_ + std::string(name);
+  if (name.empty() && !where_.empty()) key.pop_back();
+  failure_ = key.empty() ? fail(errc::invalid, why) : invalid_key(std::move(key), why);
 }
 
 void object_reader::take(const result<>& checked) {
-  if (checked || !wrong_.empty()) return;
-  wrong_ = where_ + checked.error().what;
+  if (checked || failure_) return;
+  failure_ = fail(errc::invalid, where_ + checked.error().what);
   if (checked.error().cause == nullptr) return;
   error_cause cause = *checked.error().cause;
-  cause.values["member"].insert(0, where_);
-  cause_ = std::make_shared<const error_cause>(std::move(cause));
+  if (!cause.code.empty()) cause.values["member"].insert(0, where_);
+  cause.position.key.insert(0, where_);
+  failure_->cause = std::make_shared<const error_cause>(std::move(cause));
 }
 
 void object_reader::take_error_of(const object_reader& inner) {
-  if (!wrong_.empty()) return;
-  wrong_ = inner.wrong_;
-  cause_ = inner.cause_;
+  if (!failure_) failure_ = inner.failure_;
 }
 
 const ordered_json* object_reader::find(const char* name) const {
-  if (!wrong_.empty()) return nullptr;
+  if (failure_) return nullptr;
   const auto at = object_.find(name);
   return at == object_.end() || at->is_null() ? nullptr : &*at;
 }
 
 result<> object_reader::done() const {
-  if (wrong_.empty()) return {};
-  return error{errc::invalid, wrong_, cause_};
+  if (!failure_) return {};
+  return *failure_;
 }
 
 std::string object_reader::text(const char* name, std::size_t bytes_max) {
@@ -104,7 +103,7 @@ std::vector<std::string> object_reader::words(const char* name) {
 }
 
 void object_reader::only(std::initializer_list<std::string_view> names) {
-  if (!wrong_.empty()) return;
+  if (failure_) return;
   std::string all;
   for (const std::string_view one : names) all += (all.empty() ? "" : ", ") + std::string(one);
   for (const auto& [name, value] : object_.items()) {
@@ -119,7 +118,7 @@ bool object_reader::is_list(const char* name, const ordered_json& value, std::si
   } else if (value.size() > most) {
     refuse(name, "at most " + std::to_string(most) + " are allowed");
   }
-  return wrong_.empty();
+  return !failure_;
 }
 
 }  // namespace oklog::fleet

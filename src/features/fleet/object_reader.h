@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,7 +32,7 @@ class object_reader {
   void each(const char* name, std::size_t most, Fn fn) {
     const ordered_json* const list = find(name);
     if (list == nullptr || !is_list(name, *list, most)) return;
-    for (std::size_t i = 0; i < list->size() && wrong_.empty(); ++i) {
+    for (std::size_t i = 0; i < list->size() && !failure_; ++i) {
       object_reader one((*list)[i], where_ + name + "[" + std::to_string(i) + "]");
       fn(one);
       take_error_of(one);
@@ -50,7 +51,7 @@ class object_reader {
   // Records an error if the object has a key that is not in `names`.
   void only(std::initializer_list<std::string_view> names);
   void refuse(std::string_view name, const std::string& why);
-  void take(const result<>& checked);                // The error must begin with a field name.
+  void take(const result<>& checked);                // The error's key must be a field name.
   const ordered_json* find(const char* name) const;  // Null if missing, or after an error.
   result<> done() const;                             // error: invalid
 
@@ -60,8 +61,7 @@ class object_reader {
 
   const ordered_json& object_;
   std::string where_;  // Empty, or ends with a dot.
-  std::string wrong_;
-  std::shared_ptr<const error_cause> cause_;  // Belongs to `wrong_`, and may be null.
+  std::optional<error> failure_;
 };
 
 }  // namespace oklog::fleet

@@ -5,6 +5,7 @@
 #include "features/fleet/input_document.h"
 #include "features/fleet/object_reader.h"
 #include "oklog/base/ascii.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::fleet {
@@ -52,10 +53,10 @@ bool is_private_key(std::string_view text) {
 }
 
 error held(const std::string& where, std::string_view what) {
-  return fail(errc::invalid,
-              where + ": " + std::string(what) +
-                  " is not allowed here, because every node stores and displays this document" +
-                  std::string(how_to_do_without));
+  return invalid_key(
+      where, std::string(what) +
+                 " is not allowed here, because every node stores and displays this document" +
+                 std::string(how_to_do_without));
 }
 
 bool says_something(const ordered_json& value) {

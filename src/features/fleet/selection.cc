@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/base/ascii.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 #include "oklog/document/refusals.h"
 #include "oklog/query/terminal.h"
@@ -90,8 +91,8 @@ bool selects(const selection& which, const agent_facts& agent) {
 
 result<> check_selection(const selection& which) {
   if (which.tags.size() > selected_max || which.hosts.size() > selected_max) {
-    return fail(errc::invalid, std::string(which.tags.size() > selected_max ? "tags" : "hosts") +
-                                   ": at most " + std::to_string(selected_max) + " are allowed");
+    return invalid_key(which.tags.size() > selected_max ? "tags" : "hosts",
+                       "at most " + std::to_string(selected_max) + " are allowed");
   }
   for (const std::string& tag : which.tags) {
     if (all_parts(tag, valid_tag)) continue;

@@ -21,13 +21,6 @@ constexpr duration request_patience = std::chrono::seconds(5);
 
 }  // namespace
 
-std::string with_oidc_flag(std::string message) {
-  constexpr std::string_view setting = "ca.file";
-  const std::size_t at = message.find(setting);
-  if (at != message.npos) message.replace(at, setting.size(), "-oidc.ca");
-  return message;
-}
-
 std::string discovery_url(std::string_view issuer) {
   return std::string(trim_right(issuer, "/")) + "/.well-known/openid-configuration";
 }
@@ -59,7 +52,7 @@ issuer_keys::issuer_keys(env::environment env, const node::oidc_options& options
     : env_(env),
       issuer_(options.issuer),
       directory_(std::move(directory)),
-      client_(env, {{"ca.file", options.ca_file}}),
+      client_(env, {{"ca.file", options.ca_file}}, ca_flag),
       asked_(env.loop),
       fetched_(env.loop) {}
 
@@ -133,7 +126,7 @@ env::awaitable<void> issuer_keys::fetch_and_rest() {
   fetched_.notify();
   if (!done && done.error().code == errc::cancelled) co_return;
   const std::string before = std::exchange(trouble_, "");
-  if (!done) trouble_ = with_oidc_flag(done.error().what);
+  if (!done) trouble_ = done.error().what;
   if (!done && trouble_ != before)
     env_.log.warn("cannot refresh the keys of the OIDC issuer", {{"err", trouble_}});
   wanted_ = !done;

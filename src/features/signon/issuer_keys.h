@@ -15,8 +15,7 @@ namespace oklog::signon {
 // Returns true if responses from the URL cannot be altered in transit (HTTPS or loopback).
 bool is_safe_source(std::string_view url);
 
-// The HTTP client's errors name an output's setting, so this replaces it with the equivalent flag.
-std::string with_oidc_flag(std::string message);
+inline constexpr const char* ca_flag = "-oidc.ca";
 
 // Returns the URL of the issuer's OpenID configuration.
 std::string discovery_url(std::string_view issuer);

@@ -110,7 +110,9 @@ oauth_result<json> parse_oauth_response(unsigned status, std::string_view body,
 }
 
 provider::provider(env::environment env, provider_options options)
-    : env_(env), options_(std::move(options)), client_(env, {{"ca.file", options_.ca_file}}) {}
+    : env_(env),
+      options_(std::move(options)),
+      client_(env, {{"ca.file", options_.ca_file}}, ca_flag) {}
 
 env::awaitable<oauth_result<output::external_response>> provider::send(
     http::client_request request) {
@@ -125,7 +127,7 @@ env::awaitable<oauth_result<output::external_response>> provider::send(
   if (response) co_return std::move(*response);
   const bool lasting = response.error().code == errc::invalid;
   co_return oauth_error{lasting ? oauth_failure::misconfigured : oauth_failure::unreachable,
-                        with_oidc_flag(response.error().what)};
+                        response.error().what};
 }
 
 env::awaitable<oauth_result<provider_endpoints>> provider::discover() {

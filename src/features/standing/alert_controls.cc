@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "features/standing/rule_reader.h"
+#include "oklog/base/error_cause.h"
 
 namespace oklog::standing {
 namespace {
@@ -12,7 +13,7 @@ result<wall_time> read_end(const char* name, const std::string& text, wall_time 
   if (const auto time = parse_rfc3339(text)) return *time;
   const auto length = parse_duration(text);
   if (!length || *length <= duration::zero() || *length > mute_or_pause_max) {
-    return wrong_part(name, "expected an RFC 3339 time, or a duration of up to 90d such as 2h");
+    return invalid_key(name, "expected an RFC 3339 time, or a duration of up to 90d such as 2h");
   }
   return wall_time(std::chrono::ceil<std::chrono::seconds>(now + *length));
 }
@@ -28,7 +29,7 @@ result<> complete_mutes(ordered_json& rule, const json& before, const std::strin
   for (const ordered_json& given : list_in(rule, "mutes")) {
     TRY_LET(const wall_time until, read_end("mutes", text_in(given, "until"), now));
     if (given.contains("only") && text_in(given, "only").empty()) {
-      return wrong_part("mutes", "'only' must be a non-empty string");
+      return invalid_key("mutes", "'only' must be a non-empty string");
     }
     alert_mute mute{text_in(given, "only"), until, author};
     const auto old = std::ranges::find_if(

@@ -5,6 +5,7 @@
 #include "features/standing/alert_controls.h"
 #include "features/standing/rule_reader.h"
 #include "oklog/api/saved_question.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
 #include "oklog/base/percent.h"
 #include "oklog/base/text.h"
@@ -53,15 +54,16 @@ result<> read_working_hours(const ordered_json& document, alert_rule& rule) {
   if (read.wrong()) return *read.wrong();
   for (const std::string& text : texts) {
     const result<weekly_period> period = parse_weekly_period(text);
-    if (!period) return wrong_part("during", period.error().what);
+    if (!period) return invalid_key("during", period.error().what);
     rule.periods.push_back(*period);
   }
   if (rule.zone.empty()) return {};
-  if (texts.empty()) return wrong_part("zone", "this option has no effect without during");
+  if (texts.empty()) return invalid_key("zone", "this option has no effect without during");
   if (rule.zone.starts_with("local") || !env::check_zone_name(rule.zone)) {
-    return wrong_part("zone",
-                      "expected a time zone that is the same on every node, such as Europe/Berlin, "
-                      "UTC or +02:00");
+    return invalid_key(
+        "zone",
+        "expected a time zone that is the same on every node, such as Europe/Berlin, "
+        "UTC or +02:00");
   }
   return {};
 }
@@ -71,41 +73,41 @@ result<> check_window_fits_hours(const alert_rule& rule) {
   const duration needed = rule.over + rule.delay + rule.lasting;
   const duration longest = working_hours(rule.periods).longest_opening();
   if (needed < longest) return {};
-  return wrong_part("during", "the alert could never fire, because its hours last at most " +
-                                  short_duration(longest) + " at a time, but it needs more than " +
-                                  short_duration(needed) +
-                                  " to detect missing lines (-over plus -delay and -for). Shorten "
-                                  "the window or extend the hours");
+  return invalid_key("during", "the alert could never fire, because its hours last at most " +
+                                   short_duration(longest) + " at a time, but it needs more than " +
+                                   short_duration(needed) +
+                                   " to detect missing lines (-over plus -delay and -for). Shorten "
+                                   "the window or extend the hours");
 }
 
 result<> check_calc_rule(const alert_rule& rule) {
-  if (!rule.list.empty()) return wrong_part("calc", "this option cannot be combined with a list");
+  if (!rule.list.empty()) return invalid_key("calc", "this option cannot be combined with a list");
   if (rule.of_calc() && (rule.more_than || rule.fewer_than)) {
-    return wrong_part(rule.more_than ? "more_than" : "fewer_than",
-                      "this option applies only to line counts. With calc, use above or below");
+    return invalid_key(rule.more_than ? "more_than" : "fewer_than",
+                       "this option applies only to line counts. With calc, use above or below");
   }
   TRY(check_limit(rule.calc));
   if (rule.over > calc_over_max)
-    return wrong_part("over", "the window of a rule with calc must not exceed 24h");
+    return invalid_key("over", "the window of a rule with calc must not exceed 24h");
   return {};
 }
 
 result<> check_threshold(const alert_rule& rule) {
   if (rule.of_calc() || !(rule.calc.above + rule.calc.below).empty()) return check_calc_rule(rule);
   if (rule.more_than && rule.fewer_than) {
-    return wrong_part(
+    return invalid_key(
         "fewer_than",
         "a rule cannot have both an upper and a lower limit. Create a separate rule for each");
   }
   if (!rule.more_than && !rule.fewer_than) {
-    return wrong_part(
+    return invalid_key(
         "more_than",
         "a threshold is required. Set a maximum number of lines, or set a minimum with fewer_than");
   }
   // Reject a rule for which one "by" value could need too many IDs in memory (see alert_window.h).
   const auto spans = static_cast<std::uint64_t>(rule.delay / rule.over) + 4;
   if (4 * rule.decisive() * spans > alert_ids_max) {
-    return wrong_part(
+    return invalid_key(
         rule.of_silence() ? "fewer_than" : "more_than",
         "with such a long delay and such a short window, the threshold must not exceed " +
             std::to_string(alert_ids_max / 4 / spans - 1) + " lines");
@@ -117,9 +119,9 @@ result<> check_counts_nothing(const ordered_json& from) {
   for (const char* name : {"over", "more_than", "fewer_than", "by", "for", "delay", "expect",
                            "calc", "above", "below", "repeat"}) {
     if (member_in(from, name).is_null()) continue;
-    return wrong_part(name,
-                      "this option has no effect in a rule for new patterns, because such a rule "
-                      "does not count lines");
+    return invalid_key(name,
+                       "this option has no effect in a rule for new patterns, because such a rule "
+                       "does not count lines");
   }
   return {};
 }
@@ -134,39 +136,39 @@ result<> read_list_threshold(const ordered_json& from, alert_rule& rule) {
   constexpr std::size_t sha256_digits = 64;
   if (rule.list.empty()) {
     if (member_in(from, "each_more_than").is_null()) return {};
-    return wrong_part("each_more_than",
-                      "this option requires a list. For a rule without a list, use more_than");
+    return invalid_key("each_more_than",
+                       "this option requires a list. For a rule without a list, use more_than");
   }
   if (rule.list.size() != sha256_digits ||
       rule.list.find_first_not_of("0123456789abcdef") != std::string::npos) {
-    return wrong_part("list", "expected the SHA-256 hash of a list");
+    return invalid_key("list", "expected the SHA-256 hash of a list");
   }
   if (rule.fewer_than)
-    return wrong_part("fewer_than", "this option cannot be combined with a list");
-  if (rule.of_shapes()) return wrong_part("new", "this option cannot be combined with a list");
+    return invalid_key("fewer_than", "this option cannot be combined with a list");
+  if (rule.of_shapes()) return invalid_key("new", "this option cannot be combined with a list");
   rule_reader read(from);
   const bool plain = rule.more_than.has_value();
   read.number("each_more_than", rule.more_than, 0);
   if (read.wrong()) return *read.wrong();
   if (!plain && rule.more_than) return {};
-  return wrong_part("list",
-                    "a rule with a list uses each_more_than instead of more_than. To change the "
-                    "rule, use oklog alert add -replace");
+  return invalid_key("list",
+                     "a rule with a list uses each_more_than instead of more_than. To change the "
+                     "rule, use oklog alert add -replace");
 }
 
 result<> read_controls(const json& from, alert_rule& rule) {
   json_field_reader read(from);
   if (rule.paused) read.optional("paused_until", rule.paused_until);
-  if (!read.valid()) return wrong_part("paused_until", "expected an RFC 3339 time");
+  if (!read.valid()) return invalid_key("paused_until", "expected an RFC 3339 time");
   if (!member_in(from, "mutes").is_null()) read("mutes", rule.mutes, alert_mute_json);
   if (!read.valid())
-    return wrong_part("mutes", "expected a list of objects with the keys 'until' and 'only'");
+    return invalid_key("mutes", "expected a list of objects with the keys 'until' and 'only'");
   if (rule.mutes.size() > alert_mutes_max) {
-    return wrong_part("mutes", "a rule can have at most " + std::to_string(alert_mutes_max));
+    return invalid_key("mutes", "a rule can have at most " + std::to_string(alert_mutes_max));
   }
   const auto has_value = [](const alert_mute& m) { return !m.only.empty(); };
   if (rule.by.empty() && rule.list.empty() && std::ranges::any_of(rule.mutes, has_value)) {
-    return wrong_part("only", "this rule has no -by or -list, so it can only be muted as a whole");
+    return invalid_key("only", "this rule has no -by or -list, so it can only be muted as a whole");
   }
   return {};
 }
@@ -175,18 +177,18 @@ result<> check_rule(const alert_rule& rule) {
   TRY(api::parse_saved_query(rule.question));
   TRY(check_window_fits_hours(rule));
   if (rule.calc.min_lines && !rule.of_calc())
-    return wrong_part("min_lines", "this option requires calc, such as percent(status>=500)");
-  if (rule.by.size() > field_name_bytes_max) return wrong_part("by", "the field name is too long");
+    return invalid_key("min_lines", "this option requires calc, such as percent(status>=500)");
+  if (rule.by.size() > field_name_bytes_max) return invalid_key("by", "the field name is too long");
   if (combined_fields(rule.by).size() > combined_fields_max) {
-    return wrong_part("by",
-                      "at most " + std::to_string(combined_fields_max) + " fields can be combined");
+    return invalid_key(
+        "by", "at most " + std::to_string(combined_fields_max) + " fields can be combined");
   }
   if (!rule.expect.empty() && (rule.by.empty() || !rule.of_silence())) {
-    return wrong_part(
+    return invalid_key(
         "expect", "this option lists values that must appear, so it requires by and fewer_than");
   }
   if (rule.body_template.size() > template_bytes_max) {
-    return wrong_part("template", "the template is larger than 16 KiB");
+    return invalid_key("template", "the template is larger than 16 KiB");
   }
   return {};
 }

@@ -1,5 +1,6 @@
 #include "features/standing/alert_zone.h"
 
+#include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
 #include "oklog/document/document.h"
 #include "oklog/env/time_zones.h"
@@ -11,9 +12,9 @@ env::awaitable<result<time_zone>> load_alert_zone(env::environment env, std::str
   const auto load = [&] { return env::time_zones(env.fs).named(name); };
   const result<env::zone_ptr> zone = co_await env::offload(env.loop, load);
   if (zone) co_return **zone;
-  co_return fail(
-      errc::invalid,
-      "zone: the node cannot load the time zone \"" + name +
+  co_return invalid_key(
+      "zone",
+      "the node cannot load the time zone \"" + name +
           "\". Use a name such as Europe/Berlin, and install the tzdata package on every node");
 }
 

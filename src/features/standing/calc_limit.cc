@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "features/standing/rule_reader.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 #include "oklog/query/coverage.h"
 #include "oklog/query/field_measure.h"
@@ -48,14 +49,14 @@ std::string share_with_counts(const json& row) {
 result<> check_share_limit(const calc_limit& limit, const char* side) {
   const field_measure::parsed bound = bound_of(limit);
   if (bound.unit != calc_unit::none || bound.amount < 0 || bound.amount > 100)
-    return wrong_part(side, "expected a percentage from 0% to 100%, such as 5%");
+    return invalid_key(side, "expected a percentage from 0% to 100%, such as 5%");
   const std::string text = limit.above + limit.below;
   if (bound.amount > 0 && bound.amount < 1 && !text.ends_with('%')) {
-    return wrong_part(side, "this limit is ambiguous. Write either " + excerpt(text) + "% or " +
-                                amount_text(100 * bound.amount, false) + "%");
+    return invalid_key(side, "this limit is ambiguous. Write either " + excerpt(text) + "% or " +
+                                 amount_text(100 * bound.amount, false) + "%");
   }
   if (bound.amount != (limit.below.empty() ? 100 : 0)) return {};
-  return wrong_part(side, "the alert could never fire, because a share is always from 0% to 100%");
+  return invalid_key(side, "the alert could never fire, because a share is always from 0% to 100%");
 }
 
 // The result lists the groups with enough lines first, so none of them follows a smaller group.
@@ -98,22 +99,22 @@ result<> check_limit(const calc_limit& limit) {
   const char* const side = limit.below.empty() ? "above" : "below";
   const bool is_percentage = (limit.above + limit.below).ends_with('%');
   if (limit.function.empty()) {
-    return wrong_part(side, is_percentage
-                                ? "this option requires calc, such as percent(status>=500)"
-                                : "this option requires calc, such as p95(duration_ms)");
+    return invalid_key(side, is_percentage
+                                 ? "this option requires calc, such as percent(status>=500)"
+                                 : "this option requires calc, such as p95(duration_ms)");
   }
   const auto calc = calculation::parse(limit.function);
-  if (!calc) return wrong_part("calc", calc.error().what);
+  if (!calc) return invalid_key("calc", calc.error().what);
   if (calc->functions().size() != 1)
-    return wrong_part("calc", "a rule must have exactly one function");
+    return invalid_key("calc", "a rule must have exactly one function");
   if (limit.above.empty() == limit.below.empty()) {
-    return wrong_part("calc", "this option requires exactly one limit, either above or below");
+    return invalid_key("calc", "this option requires exactly one limit, either above or below");
   }
   if (limit.is_share()) return check_share_limit(limit, side);
   if (bound_of(limit).unit) return {};
   if (is_percentage)
-    return wrong_part(side, "a percentage requires a share as calc, such as percent(status>=500)");
-  return wrong_part(side, "expected a number, a duration or a size, such as 800, 250ms or 3MB");
+    return invalid_key(side, "a percentage requires a share as calc, such as percent(status>=500)");
+  return invalid_key(side, "expected a number, a duration or a size, such as 800, 250ms or 3MB");
 }
 
 result<calc_verdict> judge_calc(const calc_limit& limit, std::string_view answer) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "features/standing/rule_reader.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/document/refusals.h"
 #include "oklog/output/notify.h"
 #include "oklog/record/topic.h"
@@ -67,7 +68,8 @@ result<receiver> parse_receiver(std::string_view text) {
   if (!from.is_object()) return fail(errc::invalid, "a receiver must be a JSON object");
   for (const auto& [name, value] : from.items()) {
     if (name == "notify" || name == "settings" || name == "topics") continue;
-    return wrong_part(excerpt(name), "unknown key. The valid keys are notify, settings and topics");
+    return invalid_key(excerpt(name),
+                       "unknown key. The valid keys are notify, settings and topics");
   }
   receiver r;
   std::vector<std::string> topics;
@@ -76,10 +78,10 @@ result<receiver> parse_receiver(std::string_view text) {
   read.settings("settings", r.settings);
   read.texts("topics", topics, receiver_topics_max);
   if (const auto& wrong = read.wrong()) return *wrong;
-  if (r.notify.empty()) return wrong_part("notify", "a receiver requires an address");
+  if (r.notify.empty()) return invalid_key("notify", "a receiver requires an address");
   for (const std::string& topic : topics) {
     if (!valid_topic(topic))
-      return wrong_part("topics", excerpt(topic) + " is not a valid topic name");
+      return invalid_key("topics", excerpt(topic) + " is not a valid topic name");
   }
   if (!topics.empty()) r.topics = access::topic_limit(std::move(topics));
   return r;
@@ -113,8 +115,8 @@ result<bool> resolve_receivers(alert_rule& rule, const receivers& listed) {
     const receiver& to = named->second;
     for (const receiver* other : chosen) {
       if (!would_change(to, *other) && !would_change(*other, to)) continue;
-      return wrong_part("notify",
-                        "these receivers have different settings. Create a separate rule for each");
+      return invalid_key(
+          "notify", "these receivers have different settings. Create a separate rule for each");
     }
     chosen.push_back(&to);
     addresses.insert(addresses.end(), to.notify.begin(), to.notify.end());
@@ -123,7 +125,7 @@ result<bool> resolve_receivers(alert_rule& rule, const receivers& listed) {
   for (const receiver* to : chosen) {
     for (const auto& [name, value] : to->settings) {
       if (rule.settings.emplace(name, value).first->second == value) continue;
-      return wrong_part("settings", excerpt(name) + " is already set by the receiver");
+      return invalid_key("settings", excerpt(name) + " is already set by the receiver");
     }
   }
   rule.notify = std::move(addresses);

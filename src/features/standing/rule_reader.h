@@ -7,14 +7,11 @@
 #include <vector>
 
 #include "features/standing/alert_rule.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::standing {
-
-inline error wrong_part(const std::string& name, const std::string& expected) {
-  return fail(errc::invalid, name + ": " + expected);
-}
 
 // Reads fields one at a time and keeps the first error.
 class rule_reader {
@@ -85,7 +82,7 @@ class rule_reader {
     return at == from_.end() || at->is_null() ? nullptr : &*at;
   }
   void refuse(const char* name, const std::string& expected) {
-    if (!wrong_) wrong_ = wrong_part(name, expected);
+    if (!wrong_) wrong_ = invalid_key(name, expected);
   }
 
   const ordered_json& from_;

@@ -5,6 +5,7 @@
 #include "features/standing/rule_reader.h"
 #include "oklog/api/hashed_files_api.h"
 #include "oklog/api/saved_question.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
 #include "oklog/query/terminal.h"
 #include "oklog/record/topic.h"
@@ -19,7 +20,7 @@ result<> check_names(const ordered_json& from) {
   for (const auto& [name, value] : from.items()) {
     const auto* const known = std::find(std::begin(transfer_parts), std::end(transfer_parts), name);
     if (known == std::end(transfer_parts)) {
-      return wrong_part(
+      return invalid_key(
           excerpt(name),
           "unknown key. The valid keys are question, list, from, to, settings and paused");
     }
@@ -45,12 +46,12 @@ result<transfer_rule> parse_transfer(std::string_view text) {
   if (read.wrong()) return *read.wrong();
   TRY(api::parse_saved_query(rule.question));
   if (from.contains("list") && !api::is_hashed_name(rule.list)) {
-    return wrong_part("list", "expected the SHA-256 hash of a list");
+    return invalid_key("list", "expected the SHA-256 hash of a list");
   }
-  if (rule.to.empty()) return wrong_part("to", "the destination is missing");
+  if (rule.to.empty()) return invalid_key("to", "the destination is missing");
   const auto time = parse_rfc3339(begin);
   if (!time || *time < wall_time()) {
-    return wrong_part("from", "expected a time, such as 2026-12-20T21:00:00Z");
+    return invalid_key("from", "expected a time, such as 2026-12-20T21:00:00Z");
   }
   rule.from = *time;
   return rule;

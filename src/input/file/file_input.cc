@@ -674,7 +674,7 @@ void file_input::impl::take_outcome(followed_file& f, const file_reading& readin
     case outcome::changed:
       return take_other_text(f);
     case outcome::no_text:
-      f.will_not_be_read(reading.why.substr(0, reading.why.find(". Try: ")));
+      f.will_not_be_read(reading.problem.empty() ? reading.why : reading.problem);
       return report_skipped(f.rule, f.path, reading.why);
     case outcome::failed:
       f.trouble = reading.why;

@@ -8,6 +8,7 @@
 #include "input/file/file_midnights.h"
 #include "input/file/file_search.h"
 #include "input/file/file_zeros.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/line_ends.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf8.h"
@@ -235,6 +236,7 @@ class reader {
     if (out_.opened->text) return {};
     auto text = open_text(out_.opened->file);
     if (!text && text.error().code == errc::invalid) {
+      out_.problem = cause_value(text.error(), causes::unsupported_compression, "problem");
       return stop(outcome::no_text, out_.why = text.error().what);
     }
     if (!text) return text.error();

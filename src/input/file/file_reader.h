@@ -79,6 +79,7 @@ struct file_reading {
   };
   outcome is = outcome::read;
   std::string why;              // Also set if a compressed file was read but is damaged.
+  std::string problem;          // `why` without its advice. Empty if `why` has no advice.
   bool unclear_dates = false;   // True if the day and month are ambiguous, as in 03/04/2026.
   bool unclosed_quote = false;  // True if a CSV row has a quote that is never closed.
   bool cr_lines = false;        // True if lines end in a carriage return without a line feed.

@@ -107,7 +107,7 @@ class judge {
           ", and may hold lines that no other node knows about. Start it, or if it is "
           "permanently lost, run `oklog forget -accept-loss " +
           format(m.id) + "`";
-      miss(name_of("store", m.id, format(m.data.api())), {gap});
+      miss_absent(name_of("store", m.id, format(m.data.api())), gap);
     }
     if (covered_.missing.size() == before) {
       covered_.add_missing(
@@ -127,15 +127,16 @@ class judge {
   std::uint64_t now_ms() const { return static_cast<std::uint64_t>(unix_ms(who_.now)); }
 
   static coverage_gap absence(gap_kind kind, std::uint64_t since_ms) {
-    coverage_gap gap{.kind = kind, .text = "it ", .down_since_ms = since_ms};
-    gap.text += absence_text(gap);
+    coverage_gap gap{.kind = kind, .text = "", .down_since_ms = since_ms};
+    gap.text = absence_text(gap);
     return gap;
   }
 
+  // The text has no subject, because about_absent() puts the node's name in front of it.
   coverage_gap why_away(const ulid& id) const {
     const cluster::member* m = member(id);
     if (m == nullptr) return absence(gap_kind::node_down, 0);
-    if (in_service(*m)) return {gap_kind::node_failed, "it was not queried"};
+    if (in_service(*m)) return {gap_kind::node_failed, "was not queried"};
     const bool dead = m->state == cluster::state::dead;
     return absence(dead ? gap_kind::node_down : gap_kind::node_left, *away_since(id));
   }
@@ -182,7 +183,7 @@ class judge {
     for (const cluster::member& m : who_.members) {
       const bool unknown = !who_.roster.ingesters().contains(m.id);
       if (!unknown || !has_ingest(m.data.role) || !took_records(m)) continue;
-      miss(name_of("ingester", m.id, format(m.data.api())), {why_away(m.id)});
+      miss_absent(name_of("ingester", m.id, format(m.data.api())), why_away(m.id));
     }
   }
 
@@ -241,24 +242,34 @@ class judge {
     if (who_.to_ms < oldest || newest < covers_from_ms()) return;
     const std::string begin = oldest == 0 ? "up to " : "between " + gap_time_text(oldest) + " and ";
     coverage_gaps why = asked ? called->second.why : coverage_gaps();
-    const char* const lines = why.empty() ? ", so lines" : ". Lines";
-    if (why.empty()) why.push_back(forgotten ? why_forgotten(e) : why_away(e.id));
+    const bool is_absent = why.empty();
+    const char* const lines = is_absent ? ", so lines" : ". Lines";
+    if (is_absent) why.push_back(forgotten ? why_forgotten(e) : why_away(e.id));
     why.back().text +=
         lines + (" that it received " + begin) + gap_time_text(newest) + " may be missing";
     why.back().from_ms = oldest;
     why.back().to_ms = newest;
     const bool named = asked && !called->second.who.empty();
-    miss(named ? name_of("ingester", *called) : name_of("ingester", e.id, e.api), why);
+    const gap_source source =
+        named ? name_of("ingester", *called) : name_of("ingester", e.id, e.api);
+    is_absent ? miss_absent(source, why.back()) : miss(source, why);
   }
 
-  // Adds the node to a gap. Its name goes in front of the reason, or in place of the subject "it".
-  static coverage_gap about(const gap_source& of, coverage_gap gap) {
+  // Adds the node to a gap, and puts its name in front of the reason.
+  static coverage_gap about(const gap_source& of, coverage_gap gap, const char* separator = ": ") {
     gap.node = of.id;
     gap.address = of.address;
     gap.role = of.role;
     if (of.who.empty()) return gap;
-    gap.text = of.who + (gap.text.starts_with("it ") ? gap.text.substr(2) : ": " + gap.text);
+    gap.text = of.who + separator + gap.text;
     return gap;
+  }
+  static coverage_gap about_absent(const gap_source& source, coverage_gap gap) {
+    return about(source, std::move(gap), " ");
+  }
+
+  void miss_absent(const gap_source& source, coverage_gap gap) {
+    covered_.add_missing(about_absent(source, std::move(gap)));
   }
 
   void miss(const gap_source& of, const coverage_gaps& why) {
@@ -270,16 +281,15 @@ class judge {
   void look_at_stores() {
     coverage_gaps gaps;
     std::vector<ulid> missing;
-    const auto add = [&](const ulid& id, const gap_source& of, const coverage_gaps& why) {
-      missing.push_back(id);
-      for (const coverage_gap& gap : why) gaps.push_back(about(of, gap));
-    };
     for (const cluster::store_entry* e : who_.roster.counted()) {
       const auto called = called_.stores().find(format(e->id));
       if (called == called_.stores().end()) {
-        add(e->id, name_of("store", e->id, e->api), {why_away(e->id)});
+        missing.push_back(e->id);
+        gaps.push_back(about_absent(name_of("store", e->id, e->api), why_away(e->id)));
       } else if (!called->second.fully()) {
-        add(e->id, name_of("store", *called), called->second.why);
+        missing.push_back(e->id);
+        const gap_source source = name_of("store", *called);
+        for (const coverage_gap& gap : called->second.why) gaps.push_back(about(source, gap));
       }
     }
     // Those that are not in the roster can be counted neither upon nor off.
@@ -289,13 +299,13 @@ class judge {
     for (const cluster::member& m : who_.members) {
       const bool unknown = who_.roster.store(m.id) == nullptr;
       if (!unknown || !has_store(m.data.role) || !took_records(m)) continue;
-      miss(name_of("store", m.id, format(m.data.api())), {why_away(m.id)});
+      miss_absent(name_of("store", m.id, format(m.data.api())), why_away(m.id));
     }
     // One that was retired with its site may have stored its own queue since (rule K38).
     for (const auto& [id, e] : who_.roster.stores()) {
       if (e.site.empty() || who_.roster.counts(id) || called_.stores().contains(format(id)))
         continue;
-      if (ingester_answered(called_, id)) miss(name_of("store", id, e.api), {why_away(id)});
+      if (ingester_answered(called_, id)) miss_absent(name_of("store", id, e.api), why_away(id));
     }
     if (missing.empty()) return;
     const bool others_have_it = complete_without(missing, called_, who_.roster);

@@ -6,6 +6,7 @@
 #include <system_error>
 #include <utility>
 
+#include "oklog/base/error_cause.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
 
@@ -18,12 +19,8 @@ constexpr std::uint64_t reserve_parts = 20;  // 5 %
 // By default, the ingester allocates this much for each segment, which may exceed a small reserve.
 constexpr std::uint64_t reclaimed_after_failure = 16ULL << 20;
 
-bool is_kernel_error(const std::string& message, int number) {
-  return message.ends_with(std::generic_category().message(number));
-}
-
-// What to do about the kernel's error message `what`.
-std::string advice_for(const std::string& what, bool no_inodes) {
+// Returns the remedy for a write that failed with this errno.
+std::string advice_for(int system_error, bool no_inodes) {
   const std::array<std::pair<int, const char*>, 7> known{{
       {EROFS,
        "remount the disk as writable. If Linux made it read-only after an error (see dmesg), "
@@ -42,12 +39,12 @@ std::string advice_for(const std::string& what, bool no_inodes) {
       {EMFILE, "raise the limit on open files (`ulimit -n`, or LimitNOFILE=)"},
   }};
   for (const auto& [number, advice] : known) {
-    if (is_kernel_error(what, number)) return advice;
+    if (system_error == number) return advice;
   }
   if (no_inodes) {
     return "the disk has no inodes left (see `df -i`). Delete unneeded files from it";
   }
-  if (is_kernel_error(what, ENOSPC)) return "free up disk space";
+  if (system_error == ENOSPC) return "free up disk space";
   return "the disk may be failing. Check dmesg, and repair the disk without stopping the node, "
          "because some lines may exist only in the node's memory";
 }
@@ -55,7 +52,7 @@ std::string advice_for(const std::string& what, bool no_inodes) {
 // Returns false for a lack of inodes and for a quota, which have their own remedies.
 bool lacks_bytes(const env::disk_space& space, const error& failure) {
   return failure.code == errc::no_space && !space.read_only && space.free_files != 0 &&
-         !is_kernel_error(failure.what, EDQUOT);
+         system_error_of(failure) != EDQUOT;
 }
 
 // If so, earlier failures are over, and need not be retried to find that out.
@@ -119,16 +116,14 @@ std::string trouble_of(const std::string& path, const result<env::disk_space>& s
                        const std::optional<error>& failure) {
   const std::string cannot = "cannot write to " + path + ": ";
   if (space && space->read_only) {
-    return cannot + "its disk is mounted read-only; " +
-           advice_for(std::generic_category().message(EROFS), false);
+    return cannot + "its disk is mounted read-only; " + advice_for(EROFS, false);
   }
   if (!space && space.error().code == errc::not_found) {
-    return cannot + space.error().what + "; " +
-           advice_for(std::generic_category().message(ENOENT), false);
+    return cannot + space.error().what + "; " + advice_for(ENOENT, false);
   }
   if (!failure) return "";
   const bool no_inodes = space && space->free_files == 0 && failure->code == errc::no_space;
-  return cannot + failure->what + "; " + advice_for(failure->what, no_inodes);
+  return cannot + failure->what + "; " + advice_for(system_error_of(*failure), no_inodes);
 }
 
 void try_a_file(env::filesystem& fs, const std::string& path) {

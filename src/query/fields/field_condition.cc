@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "oklog/base/ascii.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/query/csv_columns.h"
 #include "oklog/query/matcher.h"
 #include "oklog/query/needed.h"
@@ -65,7 +66,7 @@ constexpr std::array spelled_signs{
 };
 
 error wrong_condition(std::string_view text, const std::string& why) {
-  return fail(errc::invalid, "parsing 'where': " + excerpt(text) + ": " + why);
+  return at_parameter("where", fail(errc::invalid, excerpt(text) + ": " + why));
 }
 
 void drop_spaces(std::string_view& text) {

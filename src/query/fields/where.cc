@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 #include "oklog/query/derived_labels.h"
 #include "oklog/query/search_filter.h"
@@ -77,8 +78,8 @@ search_state either_set(const search_state& a, const search_state& b) {
 result<where_clause> where_clause::make(const std::vector<std::string>& conditions,
                                         bool ignore_case, const extraction& extracted) {
   if (conditions.size() > conditions_max) {
-    return fail(errc::invalid, "parsing 'where': at most " + std::to_string(conditions_max) +
-                                   " conditions are allowed");
+    return at_parameter("where", fail(errc::invalid, "at most " + std::to_string(conditions_max) +
+                                                         " conditions are allowed"));
   }
   where_clause all;
   for (const std::string& text : conditions) {

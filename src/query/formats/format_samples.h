@@ -4,13 +4,14 @@
 #include <span>
 #include <string>
 
+#include "oklog/base/error_cause.h"
 #include "oklog/query/yaml/yaml.h"
 #include "query/formats/format_rules.h"
 
 namespace oklog {
 
 inline error format_mistake(const yaml_node& node, const std::string& message) {
-  return fail(errc::invalid, "line " + std::to_string(node.line) + ": " + message);
+  return invalid_line(node.line, message);
 }
 
 // A single value stands for a list with one item.

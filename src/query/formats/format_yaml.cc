@@ -6,6 +6,7 @@
 
 #include "oklog/base/ascii.h"
 #include "oklog/base/edit_distance.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
 #include "oklog/base/text.h"
 #include "oklog/query/formats/log_format.h"
@@ -279,20 +280,21 @@ std::vector<std::string> document_texts(std::string_view text, std::size_t count
 
 result<std::vector<format_ptr>> parse_formats(std::string text) {
   if (text.size() > custom_formats_max * format_bytes_max) {
-    return fail(errc::invalid, "line 1: the file is too large to hold log formats");
+    return invalid_line(1, "the file is too large to hold log formats");
   }
   // Text in another encoding is not kept, because formats are stored in JSON documents.
   const bool is_utf8 = text.find('\0') == text.npos && parse_json(json_text(json(text))) == text;
   const std::string kept_text = is_utf8 ? text : "";
   result<std::vector<yaml_node>> loaded = load_yaml_strictly(std::move(text));
   if (!loaded) {
-    return fail(errc::invalid, std::string(trim_right(loaded.error().what, ".")) +
-                                   ". In a log format, put each pattern in single quotes, and "
-                                   "separate several formats with ---");
+    const char* const full_stop = loaded.error().what.ends_with('.') ? "" : ".";
+    return with_hint(loaded.error(), std::string(full_stop) +
+                                         " In a log format, put each pattern in single quotes, and "
+                                         "separate several formats with ---");
   }
   std::vector<yaml_node>& documents = *loaded;
   std::erase_if(documents, [](const yaml_node& document) { return document.is_null(); });
-  if (documents.empty()) return fail(errc::invalid, "line 1: the file has no format");
+  if (documents.empty()) return invalid_line(1, "the file has no format");
   std::vector<std::string> texts = document_texts(kept_text, documents.size());
   texts.resize(documents.size());
   std::vector<format_ptr> formats;
@@ -312,15 +314,14 @@ result<std::vector<format_ptr>> parse_formats(std::string text) {
 
 result<format_ptr> parse_format(std::string text) {
   TRY_LET(std::vector<format_ptr> formats, parse_formats(std::move(text)));
-  if (formats.size() != 1) return fail(errc::invalid, "line 1: expected exactly one format");
+  if (formats.size() != 1) return invalid_line(1, "expected exactly one format");
   return std::move(formats.front());
 }
 
 result<format_ptr> parse_format_definition(std::string definition) {
-  if (definition.size() > format_bytes_max)
-    return fail(errc::invalid, "line 1: the format is too large");
+  if (definition.size() > format_bytes_max) return invalid_line(1, "the format is too large");
   TRY_LET(const yaml_file file, load_yaml(definition));
-  if (file.documents.size() != 1) return fail(errc::invalid, "line 1: expected exactly one format");
+  if (file.documents.size() != 1) return invalid_line(1, "expected exactly one format");
   return build_format(file.documents.front(), std::move(definition), false);
 }
 

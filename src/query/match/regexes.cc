@@ -292,17 +292,23 @@ std::string_view go_words(re2::RE2::ErrorCode code) {
 
 }  // namespace
 
-error regex_error(const re2::RE2& re) {
+std::string regex_syntax_problem(const re2::RE2& re) {
   const std::string& arg =
       re.error_code() == re2::RE2::ErrorPatternTooLarge ? re.pattern() : re.error_arg();
-  return fail(errc::invalid,
-              "compiling regex: error parsing regexp: " + std::string(go_words(re.error_code())) +
-                  ": `" + excerpt(arg) + "`");
+  return "error parsing regexp: " + std::string(go_words(re.error_code())) + ": `" + excerpt(arg) +
+         "`";
+}
+
+std::string regex_size_problem(const std::string& pattern) {
+  return "error parsing regexp: expression too large: `" + excerpt(pattern) + "`";
+}
+
+error regex_error(const re2::RE2& re) {
+  return fail(errc::invalid, "compiling regex: " + regex_syntax_problem(re));
 }
 
 error regex_too_large(const std::string& pattern) {
-  return fail(errc::invalid, "compiling regex: error parsing regexp: expression too large: `" +
-                                 excerpt(pattern) + "`");
+  return fail(errc::invalid, "compiling regex: " + regex_size_problem(pattern));
 }
 
 }  // namespace oklog

@@ -100,5 +100,8 @@ class regexes {
 // "compiling regex: error parsing regexp: missing closing ): `(`". REQUIRES: !re.ok().
 error regex_error(const re2::RE2& re);
 error regex_too_large(const std::string& pattern);
+// These functions return the same messages without "compiling regex: ".
+std::string regex_syntax_problem(const re2::RE2& re);
+std::string regex_size_problem(const std::string& pattern);
 
 }  // namespace oklog

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <span>
 
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf8.h"
 #include "oklog/query/search.h"
@@ -174,7 +175,7 @@ result<search_term> parse_searches(const std::vector<std::string>& texts) {
 
 result<bool> parse_exact_case(std::string_view value) {
   if (value == "any" || value == "exact") return value == "exact";
-  return fail(errc::invalid, "parsing 'case': " + excerpt(value) + ": must be any or exact");
+  return at_parameter("case", fail(errc::invalid, excerpt(value) + ": must be any or exact"));
 }
 
 const search_term* find_noted(const search_term& term) {

@@ -10,6 +10,7 @@
 #include <span>
 #include <utility>
 
+#include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf16.h"
@@ -30,9 +31,9 @@ std::size_t yaml_memory_for(std::size_t file_bytes) {
   return std::min((std::size_t{16} << 20) + 100 * file_bytes, std::size_t{128} << 20);
 }
 
-std::string with_line_number(std::string_view text, const yaml_finding& found) {
+error with_line_number(std::string_view text, const yaml_finding& found) {
   const auto line = std::ranges::count(text.substr(0, found.at), '\n') + 1;
-  return "line " + std::to_string(line) + ": " + found.why;
+  return invalid_line(static_cast<int>(line), found.why);
 }
 
 // Builds the nodes from yaml-cpp's events. It is also the parser's input, because yaml-cpp queues
@@ -321,7 +322,7 @@ const yaml_node& yaml_node::operator[](std::string_view key) const {
 result<yaml_file> load_yaml(std::string text, yaml_repeat_rule may_repeat) {
   text = decoded_yaml(std::move(text));
   yaml_builder builder(text, may_repeat);
-  if (const auto why = builder.parse()) return fail(errc::invalid, with_line_number(text, *why));
+  if (const auto why = builder.parse()) return with_line_number(text, *why);
   yaml_file file{std::move(builder.documents), {}};
   std::ranges::stable_sort(builder.mistakes, {}, &yaml_finding::at);
   for (const yaml_finding& one : builder.mistakes) {
@@ -339,7 +340,7 @@ result<std::vector<yaml_node>> load_yaml_strictly(std::string text) {
     if (!rest.empty() || text.ends_with('\n')) lines += '\n';
   }
   TRY_LET(yaml_file file, load_yaml(std::move(lines)));
-  if (!file.mistakes.empty()) return fail(errc::invalid, file.mistakes.front());
+  if (!file.mistakes.empty()) return file.mistakes.front();
   return std::move(file.documents);
 }
 

@@ -132,8 +132,8 @@ function readPairs(typed: string): Document | undefined {
   return pairs.length > 0 ? Object.fromEntries(pairs) : undefined;
 }
 
-// Returns the key of the form field named at the start of a node's error message, such as "tags: ...".
-export function fieldOf(why: string): string | undefined {
-  const named = /^(?:line \d+: )?(?:inputs\[0\]\.?)?['"]?([a-z]+)\b/i.exec(why)?.[1]?.toLowerCase();
+// Returns the form field for the key that a node has rejected, such as "except.hosts" or "path[1]".
+export function fieldOf(rejectedKey = ""): string | undefined {
+  const named = rejectedKey.split(/[.[]/)[0]!.toLowerCase();
   return formFields.find((f) => f.key.split(".")[0] === (named === "journal" ? "unit" : named))?.key;
 }

@@ -104,7 +104,8 @@ export async function sendChange<K extends DocumentKind = Kind>(
 // Parses an error response. Only some errors have a code, and older nodes never send one.
 export function readRefusal({ headers, status }: Response, body: string): Notice {
   const problem = headers.get("Content-Type") === problemJson ? parseJson(body) : undefined;
-  const values = Object.fromEntries(entries(problem, "values").map(([name, value]) => [name, asText(value)]));
+  const inHeader = new URLSearchParams(headers.get("X-Oklog-Refusal-Values") ?? "");
+  const values = Object.fromEntries([...inHeader, ...entries(problem, "values").map(([name, value]) => [name, asText(value)] as const)]);
   const sentence = (text(problem, "detail") || body).trim().slice(0, 2000) || `HTTP ${status}`;
   return { text: sentence, code: headers.get("X-Oklog-Refusal") ?? undefined, values };
 }

@@ -30,6 +30,7 @@ export interface Coverage {
   missing: string[];
   givenUp?: string[]; // by hand: what only these held is not here
   dropRules?: string[]; // that bear on its range and topics, as sentences
+  dropDurations?: Record<string, number>; // For each of these sentences whose rule has ended, how long it applied (ms).
   since?: number; // complete from here on (ms): older records are past their retention
   cutBySize?: boolean; // they were deleted early instead, by a store's size limit
   onDisksSince?: number; // older records are only in a bucket (ms)
@@ -88,9 +89,14 @@ function lineOf(j: unknown): unknown {
 export function readCoverage(j: unknown): Coverage {
   const [all, since, sources] = [list(j, "given_up").map(asText), time(j, "since"), sourcesOf(part(j, "sources"))];
   const coverage: Coverage = { state: text(j, "coverage"), missing: list(j, "missing").map(asText) };
-  const dropRules = all.filter((sentence) => sentence.startsWith("the drop rule"));
+  const details = list(j, "given_up_details");
+  const dropRules = all.filter((_, index) => text(details[index], "kind") === "drop_rule");
   const givenUp = all.filter((sentence) => !dropRules.includes(sentence));
-  if (dropRules.length > 0) coverage.dropRules = dropRules;
+  if (dropRules.length > 0) {
+    const durations = all.map((sentence, index) => [sentence, (count(details[index], "to_ms") ?? 0) - (count(details[index], "from_ms") ?? 0)] as const);
+    coverage.dropRules = dropRules;
+    coverage.dropDurations = Object.fromEntries(durations.filter(([, ms]) => ms > 0));
+  }
   if (givenUp.length > 0) coverage.givenUp = givenUp;
   if (!Number.isNaN(since)) coverage.since = since;
   if (part(j, "cut_by_size") === true) coverage.cutBySize = true;

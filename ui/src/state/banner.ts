@@ -38,18 +38,17 @@ effect(() => {
 
 // Returns true if this drop rule has been removed and was in effect for less than 1% of the time range. Such a rule
 // needs no banner, unless it may explain why nothing was found.
-function isNegligible(sentence: string): boolean {
-  const [, from = "", to = ""] = / lines from (\S+) to (\S+): /.exec(sentence) ?? [];
+function isNegligible(durationMs = Infinity): boolean {
   const { range, phase, lines } = results.value;
   const isEmpty = phase.value === "done" && lines.all.length === 0;
-  return !isEmpty && !!range.value && (Date.parse(to) - Date.parse(from)) * 100 < range.value.to - range.value.from;
+  return !isEmpty && !!range.value && durationMs * 100 < range.value.to - range.value.from;
 }
 
 // Notices about the user's last action rank above lasting problems, and they appear again whenever they recur.
 function messageOf(n: Notice): Message {
   const { about, level, causes = [n] } = n;
   const rank = n.partial ? 0 : level === "error" ? 1 : !n.causes ? 2 : about === "coverage" ? 3 : level === "warning" ? 6 : 7;
-  return { about, level, rank, causes: about === "drop" ? n.causes!.filter((rule) => !isNegligible(rule)) : causes };
+  return { about, level, rank, causes: about === "drop" ? n.causes!.filter((rule) => !isNegligible(n.durations?.[rule])) : causes };
 }
 
 const messages = computed(() => {

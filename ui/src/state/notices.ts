@@ -20,6 +20,7 @@ export interface Notice {
   action?: { text: string; act: () => void };
   partial?: boolean; // If true, lines may be missing from the result, so the user cannot dismiss the notice.
   causes?: readonly string[]; // Identifies a notice that many searches repeat, so that it stays dismissed.
+  durations?: Record<string, number>; // How long each cause lasted (ms), if it has ended.
 }
 
 export const notices = signal<readonly Notice[]>([]);
@@ -48,10 +49,13 @@ export function deletedBefore(since: number, { cutBySize }: Coverage): string {
 }
 
 // The notice accumulates the drop rules that are reported by all requests of one search.
-export function sayDropRules({ dropRules }: Coverage): void {
+export function sayDropRules({ dropRules, dropDurations }: Coverage): void {
   if (!dropRules) return;
-  const details = [...new Set([...(notices.value.find((n) => n.about === "drop")?.details ?? []), ...dropRules])];
-  showNotice({ about: "drop", level: "note", text: t("Drop rules may have dropped lines in this time range."), details, causes: details });
+  const earlier = notices.value.find((n) => n.about === "drop");
+  const details = [...new Set([...(earlier?.details ?? []), ...dropRules])];
+  const durations = { ...earlier?.durations, ...dropDurations };
+  const text = t("Drop rules may have dropped lines in this time range.");
+  showNotice({ about: "drop", level: "note", text, details, causes: details, durations });
 }
 
 // `asked` is the start of the requested time range, in ms.

@@ -1,6 +1,6 @@
 // Simplified Chinese translations for the messages that nodes report.
 
-// These translations are keyed by the codes in src/node/notices.h.
+// These translations are keyed by the codes in include/oklog/api/notice_table.h.
 export const noticesZh: Record<string, string> = {
   trash_uses_space: "回收区占用 {n} MiB，到 -store.segment-purge 期满后释放；删除 {path} 中的 *.trashed 和 *.released 可立即腾出空间",
   trash_freed_early: "磁盘将满，因此该节点提前清除了回收区中的 {size}（最近一次在 {when}）；其中只有因 -store.segment-retain-size 而删除的分区",

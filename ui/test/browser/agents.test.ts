@@ -103,6 +103,7 @@ test("agents: an edit conflict shows both versions, and a validation error appea
   const release = mock.agents.hold(); // The token is accepted even while the list of agents is loading.
   await w.page.getByRole("button", { name: "Save" }).click();
   mock.documents.refusal = 'topic: "mine" is no topic';
+  mock.documents.invalidKey = "topic";
   await w.page.getByLabel(/admin token/).fill("oklog_ops");
   await w.page.keyboard.press("Enter");
   release();

@@ -7,7 +7,7 @@ import { Watched } from "./chromium.ts";
 import { browser, home, mock } from "./page.ts";
 
 const since = "2026-11-21T10:00:00Z";
-const named = { coverage: "full", missing: [], given_up: [`the drop rule health has been dropping lines since ${since}: -topic web`] };
+const named = { coverage: "full", missing: [], given_up_details: [{ kind: "drop_rule" }], given_up: [`the drop rule health has been dropping lines since ${since}: -topic web`] };
 const button = (w: Watched, name: string) => w.page.getByRole("button", { name, exact: true });
 
 test("drop: a drop rule can be created from a log pattern, appears next to the retention rules, and can be removed", async () => {

@@ -38,7 +38,7 @@ function fire(...hosts: string[]): void {
 
 // Creates three findings, a cluster problem, a firing alert and a drop rule.
 function incident(summary: object = {}, lines?: Line[]): void {
-  respond({ given_up: [activeRule], ...summary }, lines);
+  respond({ given_up_details: [{ kind: "drop_rule" }], given_up: [activeRule], ...summary }, lines);
   count({ error: 10, info: 50 });
   warn(down("n3"));
   fire("web1");
@@ -100,7 +100,7 @@ for (const px of [844, 664]) {
     const w = await Watched.open(browser, home, phone(px));
     await w.text("#changes li", /api/);
     await assertFive();
-    respond({ given_up: [activeRule] }, Array.from({ length: 20 }, () => ({ line })));
+    respond({ given_up_details: [{ kind: "drop_rule" }], given_up: [activeRule] }, Array.from({ length: 20 }, () => ({ line })));
     await w.page.locator("#changes li button").first().tap();
     await w.text("#list", /IOException/);
     await w.text("#state", /^$/);
@@ -188,7 +188,11 @@ test("banner: a failed search is reported above lasting problems, and again afte
 });
 
 test("banner: a drop rule that was removed after two seconds gets a banner only if nothing was found", async () => {
-  const until = (end: string) => ({ given_up: [`the drop rule oops dropped lines from 2026-11-21T03:10:00.000Z to 2026-11-21T03:${end}.000Z: -topic web`] });
+  const until = (end: string) => {
+    const [first, last] = ["2026-11-21T03:10:00.000Z", `2026-11-21T03:${end}.000Z`];
+    const given_up_details = [{ kind: "drop_rule", from_ms: Date.parse(first), to_ms: Date.parse(last) }];
+    return { given_up: [`the drop rule oops dropped lines from ${first} to ${last}: -topic web`], given_up_details };
+  };
   respond(until("10:02"));
   const w = await Watched.open(browser, home, laptop);
   await w.page.locator("#messages").waitFor();

@@ -96,7 +96,7 @@ test("agents: saving an input through the form preserves configuration keys that
   const typed = { ...typedOf("", {}), path: " /a \n\n/b", tags: "web，db", labels: "env = prod" };
   assert.deepEqual(documentOf(typed, {}), { path: ["/a", "/b"], labels: { env: "prod" }, tags: ["web", "db"] });
   assert.deepEqual(documentOf({ ...typed, more: "limit 5MB" }, {}), new Mistake("Expected “key: value”: {text}", "limit 5MB"));
-  assert.deepEqual(["tags: \"a b\" is no tag", "except.hosts: x", "set.sasl.password: a secret", "line 1: inputs[0].start: x"].map(fieldOf), ["tags", "except.tags", undefined, "start"]);
+  assert.deepEqual(["tags", "except.hosts", "set.sasl.password", "path[1]", ""].map((key) => fieldOf(key)), ["tags", "except.tags", undefined, "path", undefined]);
 });
 
 test("agents: values entered in the form are parsed in the same way as in a configuration file", () => {

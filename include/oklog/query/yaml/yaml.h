@@ -41,7 +41,7 @@ struct yaml_file {
   std::vector<yaml_node> documents;
   // Describes the first few places that probably do not mean what they seem to mean. The documents
   // still contain what yaml-cpp reads there, because running systems may depend on it.
-  std::vector<std::string> mistakes;
+  std::vector<error> mistakes;
 };
 
 // Returns true if a map may repeat the key. `depth` is 0 for the keys of the document itself.

@@ -59,15 +59,6 @@ env::environment with_network(env::environment env, env::network& net) {
   return {env.clock, env.fs, net, env.loop, env.random, env.log, env.self, env.losses};
 }
 
-// Makes TLS errors suggest -bucket.ca, because -tls.ca also controls who may connect to a node.
-error with_bucket_ca(error why) {
-  constexpr std::string_view flag = "-tls.ca";
-  if (const auto at = why.what.find(flag); at != why.what.npos) {
-    why.what.replace(at, flag.size(), "-bucket.ca");
-  }
-  return why;
-}
-
 void add_encryption(http::header_list& to, const client_options& options) {
   if (!options.sse.empty()) to.push_back({"x-amz-server-side-encryption", options.sse});
   if (!options.sse_key.empty()) {
@@ -200,7 +191,7 @@ env::awaitable<s3_link::attempt> s3_link::exchange(const s3_call& call, access_k
   const auto broken = [this](const error& e) -> attempt {
     const bool passing = e.code == errc::unavailable || e.code == errc::timeout ||
                          e.code == errc::closed || e.code == errc::corruption;
-    if (!passing) return {with_bucket_ca(e)};
+    if (!passing) return {e};
     return {unreachable(e), remedy::try_later};
   };
   const boot_time sent = env_.clock.boot();

@@ -30,7 +30,8 @@ env::awaitable<result<>> server_trust::open(env::environment env, std::string ca
 
 std::optional<env::tls_start> server_trust::tls(const env::address& to) {
   if (!to.tls || !keys_) return std::nullopt;
-  return env::tls_start{keys_, to.host};
+  // Errors must not suggest -tls.ca, because that flag also controls who may connect to a node.
+  return env::tls_start{keys_, to.host, "-bucket.ca"};
 }
 
 }  // namespace oklog::bucket

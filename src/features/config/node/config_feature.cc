@@ -8,6 +8,7 @@
 #include "node/query/query_services.h"
 #include "oklog/api/route_list.h"
 #include "oklog/api/saved_documents.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
 #include "oklog/query/terminal.h"
 
@@ -82,8 +83,8 @@ result<std::string> check_config_change(const node_core& core, const http::reque
   }
   const document::document_set& all = core.documents.document_set();
   if (find_config_object(all, of) != nullptr && !may_change_object(*r.who, all, of)) {
-    return fail(errc::invalid,
-                "name: this name is used by an object that this token is not allowed to change");
+    return invalid_key("name",
+                       "this name is used by an object that this token is not allowed to change");
   }
   // Retention and drop rules are previewed through their own routes.
   if (!asked.contains("document") || of.kind == "keep" || of.kind == "drop")
@@ -97,10 +98,15 @@ result<std::string> check_config_change(const node_core& core, const http::reque
 env::awaitable<result<>> handle_config_check(const node_core& core, const http::request& r,
                                              http::responder& out) {
   const result<std::string> body = check_config_change(core, r);
-  if (!body) co_return fail(errc::invalid, body.error().what);
+  if (!body) {
+    error refusal = body.error();
+    refusal.code = errc::invalid;
+    co_return with_position_in_values(std::move(refusal));
+  }
   if (text_in(parse_json(r.body), "kind") == "alert") {
     const std::string rule = json_text(member_in(parse_json(*body), "document"));
-    CO_TRY(co_await standing::check_alert_zone(core.env, rule));
+    const result<> has_zone = co_await standing::check_alert_zone(core.env, rule);
+    if (!has_zone) co_return with_position_in_values(has_zone.error());
   }
   co_return co_await out.send_json(200, *body, http::json_headers::utf8_no_store);
 }

@@ -12,6 +12,7 @@
 #include "node/query/saved_formats.h"
 #include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 #include "oklog/cluster/node_name.h"
 #include "oklog/http/url.h"
@@ -36,8 +37,10 @@ result<drop::terms> drop_terms_in(const http::request& r) {
     for (const std::string_view one : split(p.value, ',')) topics.emplace_back(trim(one));
   }
   const auto given = [&r](const char* name) { return std::string(r.param(name).value_or("")); };
-  return drop::read_terms(std::move(topics), given("search"), given("keep"), given("by"),
-                          given("above"), std::move(more));
+  auto terms = drop::read_terms(std::move(topics), given("search"), given("keep"), given("by"),
+                                given("above"), std::move(more));
+  if (!terms) return with_position_in_values(terms.error());
+  return terms;
 }
 
 // Rejects `above` with `by` while any node is too old to read such a rule and apply it (rule K30).

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "features/fleet/input_document.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
 #include "oklog/document/refusals.h"
 #include "oklog/input/config.h"
@@ -35,22 +36,6 @@ std::string input_alone(std::string_view text, const std::string& input) {
   return alone;
 }
 
-// Removes "inputs[0]" from an error such as "line 3: inputs[0].start: ...". Also removes the line
-// number if the text is a single line, as it is when it comes from a form.
-std::string said_of_input(std::string why, std::string_view text) {
-  const std::size_t colon = why.find(": ");
-  std::string line;
-  if (why.starts_with("line ") && colon != why.npos) {
-    const bool one_line = text.find('\n') == text.npos;
-    line = one_line ? "" : why.substr(0, colon + 2);
-    why.erase(0, colon + 2);
-  }
-  for (const char* place : {"inputs[0].", "inputs[0]: "}) {
-    if (why.starts_with(place)) why.erase(0, std::string_view(place).size());
-  }
-  return line + why;
-}
-
 // Returns the error that the agent reports for that version of the input, or an empty string.
 std::string complaint_of(const fleet::agent_report& agent, const std::string& name,
                          const std::string& version) {
@@ -70,7 +55,11 @@ result<> check_input(std::string_view text) {
   TRY(fleet::check_no_secrets(d));
   const auto read = input::read_config("{\"inputs\":[" + input_alone(text, d.input) + "]}");
   if (read) return {};
-  return fail(read.error().code, said_of_input(read.error().what, text));
+  const error failure = input::without_input_index(read.error());
+  // A line number is of no use if the text is a single line, as it is when it comes from a form.
+  const bool is_one_line = text.find('\n') == text.npos;
+  const std::string& message = is_one_line ? message_without_line(failure) : failure.what;
+  return blame_key(error_position_of(failure).key, fail(failure.code, message));
 }
 
 result<> check_agent(std::string_view text) {

@@ -30,20 +30,14 @@ std::string with_python_groups(std::string_view pattern) {
   return out;
 }
 
-error without_regex_context(error e) {
-  constexpr std::string_view context = "compiling regex: ";
-  if (e.what.starts_with(context)) e.what.erase(0, context.size());
-  return e;
-}
-
 }  // namespace
 
 result<regex_ptr> compile_regex(std::string_view pattern) {
   const std::string text = with_python_groups(pattern);
-  if (text.size() > pattern_bytes_max) return without_regex_context(regex_too_large(text));
+  if (text.size() > pattern_bytes_max) return fail(errc::invalid, regex_size_problem(text));
   auto re = std::make_shared<const re2::RE2>(text, regex_options({}));
-  if (!re->ok()) return without_regex_context(regex_error(*re));
-  if (re->ProgramSize() > regex_program_max) return without_regex_context(regex_too_large(text));
+  if (!re->ok()) return fail(errc::invalid, regex_syntax_problem(*re));
+  if (re->ProgramSize() > regex_program_max) return fail(errc::invalid, regex_size_problem(text));
   return re;
 }
 

@@ -12,9 +12,9 @@ namespace {
 // Extra records are read because some in the last millisecond may lie after the end of the range.
 constexpr std::size_t detected_lines_spare = 1000;
 
-std::vector<std::string> warnings_about_streams(const said_costs& found,
-                                                const logql::stream_list& streams) {
-  std::vector<std::string> warnings = api::loki::warnings_of(found.covered);
+api::loki::warning_list warnings_about_streams(const said_costs& found,
+                                               const logql::stream_list& streams) {
+  api::loki::warning_list warnings = api::loki::warnings_of(found.covered);
   if (found.streams->cut()) {
     warnings.push_back(api::loki::partial_warning(
         "there are too many streams to list (at most " + std::to_string(listed_streams_max) +
@@ -72,7 +72,7 @@ env::awaitable<result<std::string>> browse_handlers::list_streams(
   if (stopped) co_return fail(errc::cancelled, "the search was stopped");
   const auto render = [&]() -> result<std::string> {
     const logql::stream_list streams(*found.streams, q.selectors);
-    const std::vector<std::string> warnings = warnings_about_streams(found, streams);
+    const api::loki::warning_list warnings = warnings_about_streams(found, streams);
     TRY(api::loki::check_complete(q.by, warnings));
     return q.answer(streams, warnings);
   };
@@ -106,7 +106,7 @@ env::awaitable<result<std::string>> browse_handlers::detect_fields(
     return std::string();
   };
   CO_TRY(co_await read_matches(*matches, take, env::lane::search, enough));
-  std::vector<std::string> warnings = api::loki::warnings_of(matches->covered());
+  api::loki::warning_list warnings = api::loki::warnings_of(matches->covered());
   if (summary.full()) {
     warnings.push_back(api::loki::partial_warning("the fields are so large that only the newest " +
                                                   std::to_string(lines) + " lines were read"));

@@ -11,6 +11,7 @@
 #include "features/loki/logql/answers/first_lines.h"
 #include "features/loki/logql/stages/pipeline.h"
 #include "features/loki/node/record_copies.h"
+#include "features/loki/routes/loki_answer.h"
 #include "features/loki/routes/loki_query_api.h"
 #include "node/query/match_sources.h"
 
@@ -31,7 +32,7 @@ struct compiled_logs {
 
 struct found_lines {
   std::vector<logql::answer_line> lines;  // Sorted in the requested direction.
-  std::vector<std::string> warnings;
+  api::loki::warning_list warnings;
   query_stats stats;
 };
 

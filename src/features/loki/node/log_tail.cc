@@ -143,11 +143,11 @@ env::awaitable<void> log_tail::wait_for_client() {
 
 std::string log_tail::heartbeat(boot_time now, const stream_state& is) {
   heartbeat_at_ = now + tail_coverage_every;
-  std::vector<std::string> current = api::loki::warnings_of(is.with_late());
-  for (const std::string& warning : history_warnings_) {
+  api::loki::warning_list current = api::loki::warnings_of(is.with_late());
+  for (const api::loki::result_warning& warning : history_warnings_) {
     if (std::ranges::count(current, warning) == 0) current.push_back(warning);
   }
-  const auto is_new = [&](const std::string& w) { return std::ranges::count(reported_, w) == 0; };
+  const auto is_new = [&](const auto& w) { return std::ranges::count(reported_, w) == 0; };
   // If the client is not reading, the newest warnings replace any unsent warnings.
   if (std::ranges::any_of(current, is_new)) warnings_ = current;
   reported_ = std::move(current);

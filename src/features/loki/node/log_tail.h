@@ -9,6 +9,7 @@
 
 #include "features/loki/logql/answers/tail_queue.h"
 #include "features/loki/node/log_search.h"
+#include "features/loki/routes/loki_answer.h"
 #include "node/query/live_streams.h"
 #include "oklog/http/websocket.h"
 
@@ -54,10 +55,10 @@ class log_tail final : private answer_writer {
   env::event taken_;
   bool sending_ = true;                    // False once the client has disconnected.
   std::optional<boot_time> behind_since_;  // When the current backlog began.
-  std::vector<std::string> warnings_;      // To be sent with the next message.
-  std::vector<std::string> reported_;      // Reported warnings that still apply.
+  api::loki::warning_list warnings_;       // To be sent with the next message.
+  api::loki::warning_list reported_;       // Reported warnings that still apply.
   // The history is not read again, so its warnings apply until the tail ends (rule K45).
-  std::vector<std::string> history_warnings_;
+  api::loki::warning_list history_warnings_;
   boot_time heartbeat_at_{};
 };
 

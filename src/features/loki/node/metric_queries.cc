@@ -119,7 +119,7 @@ class metric_queries::job {
       tables.push_back(&one.counts.table_as<series_counts>()->table());
     TRY_LET(const logql::metric_result found,
             plan_.evaluate(tables, q_.by.accepts_cut, &cancelled_));
-    const std::vector<std::string> warnings = warnings_about(found);
+    const api::loki::warning_list warnings = warnings_about(found);
     TRY(api::loki::check_complete(q_.by, warnings));
     ranges_.clear();
     std::string json;
@@ -128,8 +128,8 @@ class metric_queries::job {
     return api::loki::result_answer(json, cost, warnings);
   }
 
-  std::vector<std::string> warnings_about(const logql::metric_result& found) const {
-    std::vector<std::string> warnings = api::loki::warnings_of(covered_);
+  api::loki::warning_list warnings_about(const logql::metric_result& found) const {
+    api::loki::warning_list warnings = api::loki::warnings_of(covered_);
     const auto unlabelled = [](const range_count& one) {
       return one.counts.table_as<series_counts>()->unlabelled();
     };

@@ -38,7 +38,7 @@ class pattern_search {
   env::awaitable<result<>> sample(logql::pattern_sampler& sampler);
   env::awaitable<result<>> read_levels(logql::pattern_sampler& sampler);
   env::awaitable<result<>> count_levels(logql::pattern_sampler& sampler);
-  std::vector<std::string> warnings(std::uint64_t ungrouped) const;
+  api::loki::warning_list warnings(std::uint64_t ungrouped) const;
 
   env::environment env_;
   const match_sources& matches_;
@@ -163,8 +163,8 @@ env::awaitable<result<>> pattern_search::count_levels(logql::pattern_sampler& sa
   co_return result<>{};
 }
 
-std::vector<std::string> pattern_search::warnings(std::uint64_t ungrouped) const {
-  std::vector<std::string> all = api::loki::warnings_of(covered_);
+api::loki::warning_list pattern_search::warnings(std::uint64_t ungrouped) const {
+  api::loki::warning_list all = api::loki::warnings_of(covered_);
   if (ungrouped > 0) {
     all.push_back(api::loki::partial_warning("there are too many distinct lines, so " +
                                              std::to_string(ungrouped) +
@@ -197,7 +197,7 @@ env::awaitable<result<std::string>> pattern_search::run() {
       CO_TRY(co_await read_levels(*sampler));
     }
   }
-  std::vector<std::string> noted = warnings(ungrouped);
+  api::loki::warning_list noted = warnings(ungrouped);
   CO_TRY(api::loki::check_complete(q_.by, noted));
   if (sampler->omitted_lines() > 0) {
     noted.push_back("only the " + std::to_string(logql::counted_patterns_max) +

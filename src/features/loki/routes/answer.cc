@@ -10,7 +10,6 @@
 namespace oklog::api::loki {
 namespace {
 
-constexpr std::string_view partial_mark = "partial: ";
 constexpr std::size_t error_bytes_max = 4096;
 constexpr std::size_t missing_things_named_max = 20;
 
@@ -60,12 +59,15 @@ std::string error_message(const error& e) {
   return e.code == errc::timeout ? text : hyphenate_timeouts(text);
 }
 
-std::string partial_warning(const std::string& sentence) {
-  return std::string(partial_mark) + sentence;
+result_warning partial_warning(const std::string& sentence) {
+  result_warning warning(sentence);
+  warning.is_partial = true;
+  return warning;
 }
 
-std::vector<std::string> warnings_of(const coverage& covered) {
-  std::vector<std::string> warnings = gap_sentences(covered.given_up);
+warning_list warnings_of(const coverage& covered) {
+  warning_list warnings;
+  for (const coverage_gap& gap : covered.given_up) warnings.emplace_back(gap.text);
   if (covered.since) warnings.push_back(covered.since_sentence());
   if (covered.state != coverage_state::partial) return warnings;
   const std::size_t named = std::min(covered.missing.size(), missing_things_named_max);
@@ -79,12 +81,11 @@ std::vector<std::string> warnings_of(const coverage& covered) {
   return warnings;
 }
 
-result<> check_complete(const asker& by, const std::vector<std::string>& warnings) {
+result<> check_complete(const asker& by, const warning_list& warnings) {
   if (by.partial == partial_results::allowed) return {};
   std::string missing;
-  for (const std::string& sentence : warnings) {
-    if (!sentence.starts_with(partial_mark)) continue;
-    missing += (missing.empty() ? "" : "; ") + sentence.substr(partial_mark.size());
+  for (const result_warning& warning : warnings) {
+    if (warning.is_partial) missing.append(missing.empty() ? "" : "; ").append(warning.sentence);
   }
   if (missing.empty()) return {};
   // The advice comes first, because long messages are truncated.
@@ -94,18 +95,18 @@ result<> check_complete(const asker& by, const std::vector<std::string>& warning
   return fail(errc::unavailable, "the result is partial (" + advice + "): " + missing);
 }
 
-void append_warnings(std::string& out, const std::vector<std::string>& warnings) {
+void append_warnings(std::string& out, const warning_list& warnings) {
   if (warnings.empty()) return;
   out += R"(,"warnings":[)";
-  for (const std::string& sentence : warnings) {
-    append_json_text(out, sentence);
+  for (const result_warning& warning : warnings) {
+    append_json_text(out, warning.text());
     out += ',';
   }
   out.back() = ']';
 }
 
 std::string result_answer(std::string_view result, const response_cost& cost,
-                          const std::vector<std::string>& warnings) {
+                          const warning_list& warnings) {
   std::string out = R"({"status":"success","data":{)";
   out.reserve(result.size() + 512);
   out.append(result).append(R"(,"stats":)").append(stats_json(cost)).append("}");
@@ -115,7 +116,7 @@ std::string result_answer(std::string_view result, const response_cost& cost,
 }
 
 std::string legacy_answer(std::string_view result, const response_cost& cost,
-                          const std::vector<std::string>& warnings) {
+                          const warning_list& warnings) {
   std::string out = "{";
   out.append(result).append(R"(,"stats":)").append(stats_json(cost));
   append_warnings(out, warnings);

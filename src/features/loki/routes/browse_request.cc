@@ -41,8 +41,8 @@ error page_not_found() {
   return fail(errc::not_found, "404 page not found");
 }
 
-std::string object_answer(ordered_json members, const std::vector<std::string>& warnings) {
-  if (!warnings.empty()) members["warnings"] = warnings;
+std::string object_answer(ordered_json members, const warning_list& warnings) {
+  for (const result_warning& warning : warnings) members["warnings"].push_back(warning.text());
   return json_text(members) + "\n";
 }
 

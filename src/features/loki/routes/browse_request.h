@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "features/loki/logql/stages/pipeline.h"
+#include "features/loki/routes/loki_answer.h"
 #include "features/loki/routes/request.h"
 #include "oklog/base/json.h"
 
@@ -28,6 +29,6 @@ result<std::string> name_in_path(const request& r, std::string_view prefix);
 error page_not_found();
 
 // Returns a JSON object with `members` and the warnings, if there are any.
-std::string object_answer(ordered_json members, const std::vector<std::string>& warnings);
+std::string object_answer(ordered_json members, const warning_list& warnings);
 
 }  // namespace oklog::api::loki

@@ -27,8 +27,7 @@ ordered_json detected_field_json(const std::string& name, const logql::summarize
 
 // Clients that set a limit expect truncation, so only the default limit causes a warning.
 std::string detected_fields_answer(std::size_t limit, bool is_default,
-                                   const logql::field_summary& found,
-                                   std::vector<std::string> warnings) {
+                                   const logql::field_summary& found, warning_list warnings) {
   if (found.cut() && is_default) {
     warnings.push_back("only the first " + std::to_string(limit) +
                        " fields or values are listed; set the limit parameter to get more");
@@ -71,8 +70,7 @@ env::awaitable<result<>> handle_detected_values(browse_service& service, const r
 }
 
 // Each sample is timestamped with the start of its bucket, in seconds. Empty buckets are omitted.
-std::string patterns_answer(const patterns_over_time& found,
-                            const std::vector<std::string>& warnings) {
+std::string patterns_answer(const patterns_over_time& found, const warning_list& warnings) {
   ordered_json j{{"status", "success"}, {"data", ordered_json::array()}};
   for (const logql::counted_pattern& pattern : found.patterns) {
     ordered_json samples = ordered_json::array();

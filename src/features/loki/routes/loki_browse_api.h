@@ -10,6 +10,7 @@
 #include "features/loki/logql/browse/field_summary.h"
 #include "features/loki/logql/browse/pattern_sampler.h"
 #include "features/loki/logql/browse/stream_list.h"
+#include "features/loki/routes/loki_answer.h"
 #include "features/loki/routes/loki_query_api.h"
 #include "oklog/env/clock.h"
 #include "oklog/http/router.h"
@@ -19,7 +20,7 @@ namespace oklog::api::loki {
 // Builds the JSON response. It is called on the thread pool.
 template <class Found>
 using response_builder =
-    std::function<std::string(const Found& found, const std::vector<std::string>& warnings)>;
+    std::function<std::string(const Found& found, const warning_list& warnings)>;
 
 struct streams_request {
   asker by;

@@ -12,7 +12,6 @@ namespace oklog::api::loki {
 namespace {
 
 using selector_list = std::vector<std::vector<logql::label_matcher>>;
-using warning_list = std::vector<std::string>;
 
 static_assert(logql::points_max + 2 <= stream_spans_max, "a range may begin and end within a step");
 

@@ -412,7 +412,7 @@ env::awaitable<result<>> remote_cluster_caller::prepare(bool by_tls) {
 
 std::optional<env::tls_start> remote_cluster_caller::tls(const env::address& to) {
   if (!to.tls || !known_.keys) return std::nullopt;
-  return env::tls_start{known_.keys, to.host};
+  return env::tls_start{known_.keys, to.host, "ca.file"};
 }
 
 std::string remote_cluster_caller::token(const env::address&, const env::stream& over) {

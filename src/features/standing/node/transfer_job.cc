@@ -9,6 +9,7 @@
 #include "features/standing/node/transfer_loop.h"
 #include "features/standing/transfer_rule.h"
 #include "oklog/api/saved_question.h"
+#include "oklog/base/error_cause.h"
 
 namespace oklog::node {
 namespace {
@@ -145,7 +146,7 @@ api::standing_status transfer_job::status() const {
 result<> check_transfer(std::string_view document) {
   TRY_LET(const standing::transfer_rule rule, standing::parse_transfer(document));
   const auto output = check_output(rule.to, rule.settings);
-  if (!output) return with_context("to", output.error());
+  if (!output) return at_key("to", output.error());
   return {};
 }
 

@@ -13,10 +13,9 @@ constexpr duration final_batch_timeout = std::chrono::seconds(4);
 constexpr duration pace_every = std::chrono::seconds(1);
 constexpr std::size_t measures = 10;
 
-// Returns only the HTTP status and error type, because the rest of the reason may quote the line.
-std::string status_in(const std::string& reason) {
-  const bool has_status = reason.find_first_not_of("0123456789") >= 3;
-  return has_status ? "status " + reason.substr(0, reason.find(':')) : "no status code";
+// Omits the destination's reason, because it may quote the line.
+std::string status_in(const output::refused_record& line) {
+  return line.status.empty() ? "no status code" : "status " + line.status;
 }
 
 }  // namespace
@@ -55,7 +54,7 @@ void transfer_loop::report_rejected(const batch& from,
                 .topic = topic_,
                 .from = from_unix_ms(static_cast<std::int64_t>(from.min().ms())),
                 .to = from_unix_ms(static_cast<std::int64_t>(from.max().ms())),
-                .values = {{"reason", status_in(which.front().why)}}});
+                .values = {{"reason", status_in(which.front())}}});
 }
 
 env::awaitable<result<>> transfer_loop::run() {

@@ -212,7 +212,7 @@ TEST_CASE("Loki answers: missing data is reported as warnings alongside the resu
         R"("warnings":["partial: n2 did not answer"]})"
         "\n");
   covered.missing.resize(500, {gap_kind::other, "another"});
-  CHECK(warnings_of(covered).back() == "partial: and 480 more");
+  CHECK(warnings_of(covered).back().text() == "partial: and 480 more");
 }
 
 TEST_CASE("Loki queries: the engine searches only the topics that the client may read", "[api]") {

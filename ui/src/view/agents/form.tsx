@@ -39,7 +39,7 @@ export function InputForm({ draft }: { draft: InputDraft }): JSX.Element {
   const made = documentOf(typed, draft.document);
   const edit = (key: string, value: string) => setTyped((draft.typed = { ...typed, [key]: value }));
   const refusal = draft.refused ?? { text: "" };
-  const editing: Editing = { typed, edit, wrong: fieldOf(refusal.text), why: refusal };
+  const editing: Editing = { typed, edit, wrong: fieldOf(refusal.values?.key ?? refusal.values?.member), why: refusal };
   const self = useRef<HTMLFormElement>(null);
   useEffect(() => {
     const first = self.current!.querySelector<HTMLElement>("[aria-invalid=true]") ?? self.current!.querySelector<HTMLElement>("input, textarea");
