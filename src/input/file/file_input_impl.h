@@ -1,5 +1,5 @@
-// Declares the state of a file_input. file_input.cc finds and reads the files, and file_status.cc
-// reports their status and their losses.
+// Declares the state of a file_input. file_input_scans.cc finds the files, file_input_reads.cc
+// reads them, file_status.cc reports their status and losses, and file_input.cc runs these tasks.
 #pragma once
 
 #include <algorithm>
@@ -21,6 +21,8 @@
 
 namespace oklog::input {
 
+// While lines arrive slowly, wait this long to collect a larger batch.
+inline constexpr duration gather_time = std::chrono::milliseconds(20);
 // How often timeouts are checked.
 inline constexpr duration follow_tick = std::chrono::milliseconds(250);
 // Lines older than this get the timestamp in their text instead of the current time.
@@ -83,6 +85,8 @@ class file_input::impl {
   void restore();
   env::awaitable<void> follow();
   void take_changes();
+
+  // These functions are in file_input_scans.cc.
   env::awaitable<void> look_around();
   env::awaitable<void> survey(file_scope scope);
   file_scan_request order_survey(file_scope scope);
@@ -94,7 +98,6 @@ class file_input::impl {
                                        std::vector<scanned_file> files,
                                        std::set<std::string>& held);
   void note_useless(const file_scope& asked);
-  void look_again_at(followed_file& f);
   env::awaitable<bool> take_fresh(std::vector<scanned_file> fresh, std::uint64_t begun_ms);
   env::awaitable<void> note_looks(std::uint64_t until_ms);
   followed_file& add_fresh(const scanned_file& s, std::optional<file_state> at_end);
@@ -115,6 +118,8 @@ class file_input::impl {
   env::awaitable<void> add_loss_notices();
   std::optional<boot_time> read_to(const followed_file& f, boot_time now) const;
 
+  // Most of these functions are in file_input_reads.cc.
+  void look_again_at(followed_file& f);
   env::awaitable<void> read_live();
   env::awaitable<void> read_backlog();
   files oldest_backlog();
