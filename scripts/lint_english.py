@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Finds terms that docs/dev/writing.md asks us to avoid, in the documentation and in the product's messages.
+"""Finds terms that docs/dev/writing.md asks us to avoid, in the documentation, the packaged files and the product's messages.
 
   scripts/lint_english.py [FILE...]   checks these files, or all of them
 
@@ -50,6 +50,11 @@ KEPT = re.compile("|".join([
 OLD_VERSION = re.compile(r"(?<!\d)(?<!\d\.)0\.[1-6]\.0(?!\.?\d)")
 MAY_NAME_OLD_VERSIONS = ("docs/upgrading.md", "docs/benchmarks.md", "docs/reference/measurements.md", "docs/dev/")
 
+# Operators read and edit these files, so they are checked as a whole, like documents.
+PACKAGED = ("scripts/package.d/*.yaml", "scripts/package.d/*.service", "scripts/package.d/*.default",
+            "scripts/package.d/chart/values.yaml", "scripts/package.d/chart/templates/*")
+SOURCE_SUFFIXES = (".cc", ".h", ".ts", ".tsx")
+
 CODE_BLOCK = re.compile(r"^ *```.*?^ *```", re.S | re.M)
 STRING = r'"(?:[^"\\\n]|\\.)*"'
 CPP_TOKEN = re.compile(rf"""R"([^(\s]*)\((?P<raw>(?s:.*?))\)\1"|(?P<strings>{STRING}(?:\s*{STRING})*)"""
@@ -69,7 +74,7 @@ def without_code(text: str) -> str:
 
 def passages(name: str, text: str) -> Iterator[tuple[int, str]]:
     """Yields each piece of prose in a file, with the number of its first line."""
-    if name.endswith(".md"):
+    if not name.endswith(SOURCE_SUFFIXES):
         line = 1
         for paragraph in CODE_BLOCK.sub(blank, text).split("\n\n"):
             yield line, paragraph
@@ -93,7 +98,7 @@ def old_versions(name: str, text: str) -> Iterator[str]:
 def complaints(name: str, text: str) -> Iterator[str]:
     yield from old_versions(name, text)
     for first_line, passage in passages(name, text):
-        prose = without_code(passage if name.endswith(".md") else KEPT.sub("_", passage))
+        prose = without_code(KEPT.sub("_", passage) if name.endswith(SOURCE_SUFFIXES) else passage)
         for rule in RULES:
             # A space in a pattern also matches a line break. Lookbehinds must keep their fixed width.
             pattern = re.sub(r"(?<!<!in) (?!\))", r"\\s+", rule.pattern)
@@ -104,10 +109,10 @@ def complaints(name: str, text: str) -> Iterator[str]:
 
 def checked_files() -> list[pathlib.Path]:
     # These patterns avoid tests/clients/node_modules, which holds other projects' documentation.
-    patterns = ("*.md", "docs/**/*.md", "src/**/*.md", "tests/*/README.md", "bench/README.md")
+    patterns = ("*.md", ".github/*.md", "docs/**/*.md", "src/**/*.md", "tests/*/README.md", "bench/README.md", *PACKAGED)
     documents = [path for pattern in patterns for path in TOP.glob(pattern)]
     sources = [path for top in ("src", "include", "cmd", "ui/src") for path in (TOP / top).rglob("*")
-               if path.suffix in (".cc", ".h", ".ts", ".tsx")]
+               if path.suffix in SOURCE_SUFFIXES]
     # Only developers see the output of the simulation.
     return sorted(path for path in documents + sources if not path.is_relative_to(TOP / "src/testing"))
 
@@ -116,6 +121,7 @@ def check_the_lint_itself() -> None:
     for rule in RULES:
         assert list(complaints("a.md", rule.example.replace(" ", "\n"))), rule
         assert list(complaints("a.cc", f'f("{rule.example[:6]}"\n  "{rule.example[6:]}");')), rule
+        assert list(complaints("a.yaml", f"# {rule.example}")), rule
         assert list(complaints("a.tsx", f't("{rule.example}")')), rule
         assert not list(complaints("a.md", f"```\n{rule.example}\n```\n")), rule
         assert not list(complaints("a.cc", f'// "{rule.example}"')), rule

@@ -34,7 +34,7 @@ def broken(pages: dict[pathlib.Path, str]) -> list[str]:
 
 
 def main() -> int:
-    files = [*TOP.glob("*.md"), *TOP.glob("docs/**/*.md"), *TOP.glob("src/**/*.md")]
+    files = [*TOP.glob("*.md"), *TOP.glob(".github/*.md"), *TOP.glob("docs/**/*.md"), *TOP.glob("src/**/*.md")]
     pages = {page: page.read_text(encoding="utf-8") for page in files}
     assert broken({TOP / "a.md": "# A b\n[x](#a-b) [y](#c)"}) == ["a.md: the link to #c is broken"]
     found = broken(pages)

@@ -35,7 +35,7 @@ def complaints(page: str, text: str) -> Iterator[str]:
 
 
 def main() -> int:
-    pages = [TOP / "README.md", *sorted((TOP / "docs").rglob("*.md")), *sorted((TOP / "src").rglob("*.md"))]
+    pages = [TOP / "README.md", *(page for folder in (".github", "docs", "src") for page in sorted((TOP / folder).rglob("*.md")))]
     found = [said for page in pages for said in complaints(str(page.relative_to(TOP)), page.read_text())]
     # These assertions test the lint itself.
     assert list(complaints("x.md", "`src/base/nowhere.cc`"))
