@@ -1,10 +1,11 @@
-# Sends the logs of all containers of a Kubernetes cluster, and its events, to oklog. Each namespace is a topic.
-# Put in your copy of the image, and your ingester; then: kubectl apply -f oklog-agent.daemonset.yaml
+# Sends a Kubernetes cluster's container logs and events to oklog, with one topic for each namespace.
+# Replace the image name below with the one in your registry. If your nodes run elsewhere, also replace their address.
+# Then run: kubectl apply -f oklog-agent.daemonset.yaml
 apiVersion: v1
 kind: Namespace
 metadata:
   name: oklog
-  # The agents mount each machine's logs, which the other levels of Pod Security forbid.
+  # The agents mount each machine's logs, which Pod Security allows only at the level "privileged".
   labels: {pod-security.kubernetes.io/enforce: privileged}
 ---
 # Blocks incoming traffic, because the pod's status covers all namespaces and requires no token. Kubelet probes still work.
@@ -214,4 +215,4 @@ spec:
       volumes:
         # A new pod reads the events again, but each event is stored only once.
         - {name: state, emptyDir: {}}
-# Made from the Helm chart by scripts/manifests: 5b3e43c7d159a244
+# Made from the Helm chart by scripts/manifests: e6366a827eacfad9

@@ -1,8 +1,9 @@
-# Three nodes of oklog on Kubernetes, each with a disk of its own. Put in your copy of the image (docs/kubernetes.md), then:
+# Runs three oklog nodes on Kubernetes, each with its own volume.
+# Replace the image name below with the one in your registry (see docs/kubernetes.md), and then run:
 #   kubectl create namespace oklog
 #   head -c 32 /dev/urandom | base64 | kubectl -n oklog create secret generic oklog --from-file=keyring=/dev/stdin
 #   kubectl apply -f oklog.statefulset.yaml
-# Send lines to oklog.oklog.svc:7651, search with: kubectl -n oklog exec oklog-0 -- oklog query WORD
+# Send lines to oklog.oklog.svc:7651. To search them, run: kubectl -n oklog exec oklog-0 -- oklog query WORD
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -129,4 +130,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 100Gi}
-# Made from the Helm chart by scripts/manifests: e0dfe152a5970f9c
+# Made from the Helm chart by scripts/manifests: 1870279f3680403a

@@ -1,26 +1,61 @@
-# Settings of oklog.service. Any flag of "oklog help ingeststore" may stand here, by its name; this file wins over
-# /etc/default/oklog. After a change: systemctl restart oklog
+# Settings for oklog.service. Each key is a flag from "oklog help ingeststore -all", without the dash.
+# To use a setting, remove the # in front of it, and run: sudo systemctl restart oklog
+# This file overrides the environment variables in /etc/default/oklog.
 
-# As installed, only this machine can connect. There is no password yet: open the node to a network only where
-# everybody on that network may read and write your logs, or give out tokens (/usr/share/doc/oklog/docs/access.md).
+# --- Storage ---
+# The service stores data in these directories by default. Use a local file system.
+#ingest.path: /var/lib/oklog/ingest
+#store.path: /var/lib/oklog/store
+
+# Keep lines for this long, unless their topic has its own retention rule. The default is 7d.
+#store.segment-retain: 30d
+
+# Delete old lines early if the stored data exceeds this size. By default, there is no limit.
+#store.segment-retain-size: 80%
+
+# --- Network ---
+# The service accepts only local connections until you set these addresses.
+# Set up access control first, because otherwise anyone who can connect can read and erase logs.
 #api: tcp://0.0.0.0:7650
 #ingest.fast: tcp://0.0.0.0:7651
 #ingest.durable: tcp://0.0.0.0:7652
-#access: /etc/oklog/access
-#tls.cert: /etc/oklog/node.pem
 
-# To join a cluster: listen where its nodes can connect (api above, too), name some of them, and seal what they say to
-# each other with a file of keys that only the user oklog can read.
-#cluster: tcp://0.0.0.0:7659
-#peer: [n1.example.org, n2.example.org]
-#cluster.keyring: /etc/oklog/keyring
-
-# How many copies of everything the cluster makes, how long lines are kept, and how many bytes of them (0: any).
-#store.segment-replication-factor: 2
-#store.segment-retain: 168h
-#store.segment-retain-size: 0
-
-# What others send as they are, and what is never to be kept.
+# Also accept syslog and Fluent Forward, on all network addresses.
 #ingest.syslog: [udp://:5514, tcp://:5514]
 #ingest.fluent: tcp://:24224
+
+# Use this address for links in alert notifications and for single sign-on.
+#ui.url: https://logs.example.com
+
+# --- Security ---
+# Allow only the clients that are listed in this file. Create their tokens with "oklog token".
+#access: /etc/oklog/access
+
+# Accept TLS connections. You can create certificates with "oklog tls".
+#tls.cert: /etc/oklog/node.crt
+#tls.key: /etc/oklog/node.key
+#tls.ca: /etc/oklog/ca.crt
+
+# Replace passwords with *** before lines are stored.
 #mask: ['(?i)password[=: ]+(\S+)']
+
+# --- Cluster ---
+# Join these peers. They must be able to connect to this node's "api" and "cluster" addresses.
+#peer: [n1.example.com, n2.example.com]
+#cluster: tcp://0.0.0.0:7659
+
+# Authenticate the other nodes with this secret key file, which must be the same on every node.
+#cluster.keyring: /etc/oklog/keyring
+
+# Store each line on this many nodes. The default is 2, but a single node keeps only one replica.
+#store.segment-replication-factor: 2
+
+# Name this node's rack or availability zone, so that replicas are placed in different ones.
+#site: eu-west-1a
+
+# --- Long-term storage ---
+# Also keep lines in an S3 bucket. The key file has the same format as ~/.aws/credentials.
+#bucket: s3://logs/prod
+#bucket.region: eu-west-1
+#bucket.keys: /etc/oklog/s3-credentials
+#bucket.keep: 1y

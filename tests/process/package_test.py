@@ -72,7 +72,7 @@ class Package(unittest.TestCase):
 
     def test_it_holds_the_binary_the_unit_the_settings_and_the_documents(self):
         self.assertEqual(self.files["/usr/bin/oklog"][0], "-rwxr-xr-x")
-        for path in ("/lib/systemd/system/oklog.service", "/etc/default/oklog", "/usr/share/doc/oklog/README.md",
+        for path in ("/lib/systemd/system/oklog.service", "/usr/share/oklog/oklog.default", "/usr/share/doc/oklog/README.md",
                      "/usr/share/doc/oklog/docs/operating.md", "/usr/share/doc/oklog/copyright",
                      "/usr/share/doc/oklog/oklog-cat.c", "/usr/share/doc/oklog/grafana/datasources/oklog.yaml",
                      "/usr/share/doc/oklog/chart/values.schema.json", "/usr/share/doc/oklog/chart/templates/_parts.tpl",
@@ -91,7 +91,8 @@ class Package(unittest.TestCase):
         started = next(line.split()[1:] for line in unit if line.startswith("ExecStart="))
         in_pod = re.findall(r'- "?([^"\n]+)', re.search(r"command:\n +- oklog\n((?: +- .*\n)+)", manifest).group(1))
         in_pod = [word.replace("$(NODE)", "here") for word in in_pod] + ["-kubernetes.url=http://127.0.0.1:7"]
-        for name, text, command in (("package", self.text("/etc/oklog/agent.yaml"), started), ("manifest", inner, in_pod)):
+        for name, text, command in (("package", self.text("/usr/share/oklog/agent.yaml"), started),
+                                    ("manifest", inner, in_pod)):
             config = pathlib.Path(self.where, name + ".yaml")
             config.write_text(text)
             command = [part.replace("/etc/oklog/agent.yaml", str(config)) for part in command]
@@ -100,13 +101,6 @@ class Package(unittest.TestCase):
 
     def test_it_owns_no_data(self):
         self.assertEqual([p for p in self.files if p.startswith("/var")], [])
-
-    def test_a_released_settings_file_is_not_changed(self):
-        """Or an upgrade would ask everybody who has edited it."""
-        self.assertEqual(self.text("/etc/default/oklog"), self.of_released("oklog.default"))
-        for name in ("oklog.yaml", "agent.yaml"):
-            released = output_of("git", "-C", str(TOP), "show", "11d3a88d:scripts/package.d/" + name)
-            self.assertEqual(self.text("/etc/oklog/" + name), released)
 
     def test_lintian_finds_no_error_and_nothing_to_warn_of(self):
         if not shutil.which("lintian"):
@@ -179,7 +173,7 @@ class Package(unittest.TestCase):
         help_text = output_of(os.environ["OKLOG_BIN"], "help", "ingeststore", "-all")
         flags = {"OKLOG_" + re.sub("[.-]", "_", f).upper() for f in re.findall(r"^  -([a-z.-]+)", help_text, re.M)}
         flags.add("OKLOG_INGESTSTORE_CONFIG")  # not that of an agent
-        named = set(re.findall(r"\bOKLOG_[A-Z_]+(?==)", self.text("/etc/default/oklog")
+        named = set(re.findall(r"\bOKLOG_[A-Z_]+(?==)", self.text("/usr/share/oklog/oklog.default")
                                + self.text("/lib/systemd/system/oklog.service")))
         self.assertGreater(len(named), 5)
         self.assertEqual(named - flags, set())

@@ -19,8 +19,8 @@ podSecurityContext:
 nodes:
   replicas: 3             # Number of nodes in each StatefulSet.
   replicasWithoutZone: 0  # Keeps this many nodes in the StatefulSet named oklog while you migrate to zones.
-  updateStrategy: RollingUpdate   # or OnDelete
-  storage: 100Gi
+  updateStrategy: RollingUpdate   # With OnDelete, a node is updated only when you delete its pod.
+  storage: 100Gi          # Size of each node's volume.
   storageClass: ""
   keyringSecret: oklog    # This secret must have the key "keyring".
   serviceAccountAnnotations: {}   # For example, eks.amazonaws.com/role-arn
@@ -70,7 +70,7 @@ tls:
   secret: ""
 
 oidc:
-  issuer: ""
+  issuer: ""              # URL of the OpenID Connect provider for single sign-on.
   clientId: ""            # Lets the web UI sign users in. This needs -ui.url in nodes.args.
   clientSecret: ""        # The key "secret" must contain the client's secret. Omit it for a public client.
   cliClientId: ""         # The public client for "oklog login".
@@ -79,7 +79,7 @@ oidc:
   groupsClaim: ""         # Defaults to "groups".
 
 bucket:
-  url: ""                 # s3://BUCKET/PREFIX
+  url: ""                 # Also keeps lines at this S3 location, written as s3://BUCKET/PREFIX.
   region: ""
   endpoint: ""
   # This secret must have the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Without it, the nodes use the pod's role.

@@ -77,7 +77,8 @@ class ConfigFile(oklog.Case):
         here = self.values()  # Use test values for the examples that refer to a file, a port or another machine.
         own = {name: value for name, value in shown.items() if name not in here or name == "mask"}
         self.assertGreater(len(own), 3)
-        places = ("api", "addr.file", "cluster", "ingest.fast", "ingest.durable", "ingest.path", "store.path", "tls.key")
+        places = ("api", "addr.file", "cluster", "ingest.fast", "ingest.durable", "ingest.path", "store.path", "tls.key",
+                  "bucket.endpoint")
         self.run_with({name: here[name] for name in (*places, *shown) if name in here} | own)
 
 

@@ -129,13 +129,14 @@ class Configs(oklog.Case):
                 checked += 1
         self.assertGreater(checked, 3, "the configs are gone")
 
-    def test_the_sample_node_config_is_valid_with_and_without_its_optional_settings(self) -> None:
+    def test_the_sample_node_config_is_the_packaged_file_and_is_valid(self) -> None:
         page = (TOP / "docs/configuration.md").read_text(encoding="utf-8")
         sample = page.split("<!-- oklog.yaml -->\n```yaml\n")[1].split("```")[0]
+        self.assertEqual(sample, (TOP / "scripts/package.d/oklog.yaml").read_text(encoding="utf-8"))
         sample = re.sub("/(etc|var/lib)/oklog/", self.where + "/", sample)
         everything, optional = re.subn(r"^#(?=\w)", "", sample, flags=re.M)
         self.assertGreater(optional, 10, "the optional settings are gone")
-        misspelt = sample.replace("store.segment-retain:", "store.retain:")
+        misspelt = everything.replace("store.segment-retain:", "store.retain:")
         for text, code in ((sample, 0), (everything, 0), (misspelt, 2)):
             done = oklog.run("ingeststore", "-config", self.private_file("oklog.yaml", text), "-config.check")
             self.assertEqual(done.returncode, code, text + done.stderr.decode())

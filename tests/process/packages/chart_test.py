@@ -197,7 +197,7 @@ class Applied(ChartCase):
         def upgrade(*flags: str) -> list[str]:
             run("helm", "upgrade", *RELEASE, "-f", "-", *flags, stdin=values_of_the_manual())
             return [d["metadata"]["name"] for d in self.objects("statefulsets")]
-        self.assertRaisesRegex(AssertionError, "would strand the disks of the StatefulSet oklog:", upgrade)
+        self.assertRaisesRegex(AssertionError, "would remove the StatefulSet oklog while", upgrade)
         self.assertEqual(len(upgrade("--set=nodes.replicasWithoutZone=2")), 4)
         run("kubectl", "scale", "statefulset/oklog", "--replicas", "0", "-n", "oklog")
         self.assertNotIn("oklog", upgrade("--set=nodes.updateStrategy=OnDelete"))

@@ -32,6 +32,6 @@
 {{- $sets := include "oklog.sets" . | fromYaml }}
 {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
 {{- if and (eq (toString .spec.serviceName) "oklog-nodes") .spec.replicas (not (hasKey $sets .metadata.name)) }}
-  {{- fail (printf "these zones would strand the disks of the StatefulSet %s: the upgrade would remove it while it still has nodes. Keep it in zones or nodes.replicasWithoutZone until you have removed its nodes one by one (see docs/kubernetes.md)" .metadata.name) }}
+  {{- fail (printf "this upgrade would remove the StatefulSet %s while it still has nodes, so the lines on their volumes could become unavailable. Keep it in zones or nodes.replicasWithoutZone until you have removed its nodes one by one (see docs/kubernetes.md)" .metadata.name) }}
 {{- end }}
 {{- end }}

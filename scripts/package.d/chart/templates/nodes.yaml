@@ -1,4 +1,4 @@
-{{- /* Names, selectors, claims, paths and default user ids are released: a change would strand disks. */}}
+{{- /* Do not change names, selectors, claims, paths or default user IDs, because existing installations would lose access to their volumes. */}}
 {{- $nodes := .Values.nodes }}
 {{- $secrets := dict "access" .Values.access.secret "tls" .Values.tls.secret "oidc" .Values.oidc.clientSecret }}
 apiVersion: v1
@@ -60,7 +60,7 @@ spec:
   {{- if eq $nodes.updateStrategy "OnDelete" }}
   updateStrategy: {type: OnDelete}
   {{- else }}
-  {{- /* The default. Left to the server, it would stay in the way of a later OnDelete. */}}
+  {{- /* These are the defaults. If the API server filled them in, they would prevent a later change to OnDelete. */}}
   updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
   {{- end }}
   selector:
@@ -174,7 +174,7 @@ spec:
         - name: secret-{{ $i }}
           secret: {secretName: {{ quote $secret }}, defaultMode: 0440}
         {{- end }}
-  {{- /* Claims cannot be changed, and the values for them are now those of the zones. */}}
+  {{- /* Keeps this StatefulSet's claim templates, because they cannot be changed, and the storage values apply to the zones. */}}
   {{- if and $.Values.zones (not $set.zone) (lookup "apps/v1" "StatefulSet" $.Release.Namespace $name) }}
   volumeClaimTemplates: {{ toJson (lookup "apps/v1" "StatefulSet" $.Release.Namespace $name).spec.volumeClaimTemplates }}
   {{- else }}
