@@ -26,13 +26,13 @@ ON_A_COPY = """
     mount -t tmpfs none copy/root/run
     exec chroot copy/root env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin bash -exc "$2"
 """
-# Standard input is empty, so dpkg fails if it prompts. Reducing the database to base-files, which owns links
-# such as /lib, makes dpkg fast and hides an installed oklog.
+# Standard input is empty, so dpkg fails if it prompts. --refuse overrides any setting of this machine that suppresses prompts.
+# Reducing the database to base-files, which owns links such as /lib, makes dpkg fast and hides an installed oklog.
 PREAMBLE = f"""
     rm -rf /etc/oklog /etc/default/oklog /var/lib/dpkg/triggers/{{File,Unincorp}}
     dpkg-query -s base-files >/run/status
     cp /run/status /var/lib/dpkg/status
-    dpkg() {{ command dpkg --force-depends --force-unsafe-io --no-triggers "$@"; }}
+    dpkg() {{ command dpkg --force-depends --force-unsafe-io --no-triggers --refuse-confold,confnew,confdef "$@"; }}
     files=({" ".join(TARGETS.values())})
     has_defaults() {{ {" && ".join(f"cmp /usr/share/oklog/{name} {target}" for name, target in TARGETS.items())}; }}
 """
