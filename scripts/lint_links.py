@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Checks that every relative link in the Markdown files points to an existing file and heading."""
+"""Checks that every relative link in the Markdown files points to an existing file and heading, and that the
+guide stays within its word limit."""
 import pathlib
 import re
 import sys
@@ -8,6 +9,7 @@ TOP = pathlib.Path(__file__).resolve().parent.parent
 CODE = re.compile(r"```.*?```", re.S)
 HEADING = re.compile(r"^#+ (.*)$", re.M)
 LINK = re.compile(r"\]\(([^)\s]+)\)")
+GUIDE_WORDS_MAX = 44_000
 
 
 def anchor(heading: str) -> str:
@@ -33,11 +35,22 @@ def broken(pages: dict[pathlib.Path, str]) -> list[str]:
     return found
 
 
+def excess_words(pages: dict[pathlib.Path, str]) -> list[str]:
+    """Returns an error if the guide (docs/*.md) is too long. Words are counted as by `wc -w`."""
+    words = sum(len(text.split()) for page, text in pages.items() if page.parent == TOP / "docs")
+    if words <= GUIDE_WORDS_MAX:
+        return []
+    return [f"docs/*.md: the guide has {words} words, but the limit is {GUIDE_WORDS_MAX}. Move rare cases to docs/reference"]
+
+
 def main() -> int:
     files = [*TOP.glob("*.md"), *TOP.glob(".github/*.md"), *TOP.glob("docs/**/*.md"), *TOP.glob("src/**/*.md")]
     pages = {page: page.read_text(encoding="utf-8") for page in files}
     assert broken({TOP / "a.md": "# A b\n[x](#a-b) [y](#c)"}) == ["a.md: the link to #c is broken"]
-    found = broken(pages)
+    longest = "word " * GUIDE_WORDS_MAX
+    assert not excess_words({TOP / "docs/a.md": longest, TOP / "docs/reference/b.md": "word"})
+    assert excess_words({TOP / "docs/a.md": longest, TOP / "docs/b.md": "word"})
+    found = broken(pages) + excess_words(pages)
     print("\n".join(found) or f"All links in {len(pages)} pages are valid.")
     return 1 if found else 0
 
