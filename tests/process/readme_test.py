@@ -33,7 +33,7 @@ taken = []  # the locks of free_hundred(), until this process ends
 
 
 def free_hundred():
-    """A number of two digits: of the ports that begin with it those of three nodes are free, and no other test takes them."""
+    """A number of two digits: of the ports that begin with it those of four nodes are free, and no other test takes them."""
     for hundred in range(20, 65):
         lock = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
         try:
@@ -42,7 +42,7 @@ def free_hundred():
             lock.close()
             continue
         taken.append(lock)
-        ports = [100 * hundred + 10 * node + port for node in (1, 2, 3) for port in (0, 1, 2, 9)]
+        ports = [100 * hundred + 10 * node + port for node in (1, 2, 3, 4) for port in (0, 1, 2, 9)]
         held = []
         try:
             for port in ports:
