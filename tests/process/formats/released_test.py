@@ -18,6 +18,10 @@ import released_reading
 import released_templates
 import s3_servers
 
+SHORT_HOLD, LONG_HOLD = "4s", "1h"
+# The reasons for a partial result are indented, one on each line.
+ONLY_A_STALE_LISTING = r"the result is partial.*\n  .* unable to list the bucket for more than 2s\. Try again shortly\n(?!  )"
+
 
 def records(answer):
     """Extracts the stored parts of each record from a JSON result. Other keys are ignored, because later versions may
@@ -233,7 +237,7 @@ class Archive(Case):
     """Checks the columns, retention rules, erasures, case and bucket that released versions wrote."""
 
     def each(self, check):
-        """Calls `check(data, node, s3_server)` for each version. The node runs on a copy of `data`."""
+        """Calls `check(data, node, s3_server)` for each version. The node uses a copy of `data`, and is not started."""
         versions = sorted(released.RELEASED.glob("*/" + released_archive.ARCHIVE))
         self.assertTrue(versions)
         for data in versions:
@@ -245,7 +249,7 @@ class Archive(Case):
                 released_archive.fill_bucket(server.start(), data)
                 node = released_archive.node_at(where, server)
                 self.addCleanup(node.kill)
-                check(data, node.start(), server)
+                check(data, node, server)
 
     def test_an_upgrade_preserves_all_query_results_and_deletes_no_objects_from_the_bucket(self):
         def check(data, node, server):
@@ -255,13 +259,21 @@ class Archive(Case):
             self.assertEqual({topic for _, _, topic, _, _ in answer}, {"web", "db", "audit"})
             objects = server.keys("/hours/")
             asked = (*released.EVERYTHING, "-to", facts["until"])
-            for _ in ("as it was", "after a restart"):
-                # A listing is valid for only two seconds here, so a second query could be partial again.
-                complete = oklog.until(lambda: (done := node.query(*asked)).returncode == 0 and done, "a listing of the bucket")
-                self.assertEqual(records(complete.stdout), answer)
+            # A result is partial if the node's listing of the bucket is older than half of -bucket.hold (rule B6). The short
+            # hold makes the node maintain the bucket during the test, but a busy machine may miss its two-second limit.
+            # With the long hold, the first result must be complete, both before and after that maintenance.
+            for hold in (LONG_HOLD, SHORT_HOLD, SHORT_HOLD, LONG_HOLD):
+                node.flags[node.flags.index("-bucket.hold") + 1] = hold
+                node.start()
+                oklog.until(lambda: json.loads(node.get("/-/status")[2])["bucket"]["listed_s"] is not None, "the first listing")
+                done = node.query(*asked)
+                self.assertEqual(records(done.stdout), answer)
+                if hold == SHORT_HOLD and done.returncode == 3:
+                    self.assertRegex(done.stderr.decode(), ONLY_A_STALE_LISTING)
+                else:
+                    self.assertEqual(done.returncode, 0, done.stderr)
                 self.assertEqual(released_archive.facts(where, node, facts["until"]), facts)
                 self.assertEqual(node.stop(), 0)
-                node.start()
             self.assertLessEqual(set(objects), set(server.keys("/hours/")))
             self.assertEqual((where / "store/oklog.json").read_bytes(), (data / "store/oklog.json").read_bytes())
             without_node = oklog.run("query", "-files", "s3://logs/prod", *server.flags(), *asked, env=server.env())
