@@ -48,7 +48,8 @@ KEPT = re.compile("|".join([
 
 # Extend this range after each release. The lookarounds exclude longer numbers, such as the address 10.0.1.0.
 OLD_VERSION = re.compile(r"(?<!\d)(?<!\d\.)0\.[1-6]\.0(?!\.?\d)")
-MAY_NAME_OLD_VERSIONS = ("docs/upgrading.md", "docs/benchmarks.md", "docs/reference/measurements.md", "docs/dev/")
+MAY_NAME_OLD_VERSIONS = ("docs/upgrading.md", "docs/reference/older-versions.md", "docs/benchmarks.md",
+                         "docs/reference/measurements.md", "docs/dev/")
 
 # Operators read and edit these files, so they are checked as a whole, like documents.
 PACKAGED = ("scripts/package.d/*.yaml", "scripts/package.d/*.service", "scripts/package.d/*.default",
