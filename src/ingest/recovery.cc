@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "oklog/ingest/ingest_log.h"
 #include "oklog/segment/file_header.h"
 #include "oklog/segment/names.h"
 #include "oklog/segment/store_segment.h"
@@ -66,6 +67,7 @@ class recovery {
     std::size_t foreign = 0;
     for (const env::dir_entry& e : entries) {
       if (data_directory::is_housekeeping(e.name)) continue;
+      if (e.name == local_spool_name && e.kind == env::file_kind::directory) continue;
       const auto name = parse_ingest_name(e.name);
       const bool ours = name && e.kind == env::file_kind::regular &&
                         name->state != segment_state::trashed && parse_ulid(name->id);

@@ -192,6 +192,15 @@ TEST_CASE("recovery: C8 foreign things stay where they are; what fails its check
   CHECK_FALSE(disk.contents(path_of(some_id, "flushed")));
 }
 
+TEST_CASE("recovery: the spool of the node's own inputs is not an unrecognized file", "[ingest]") {
+  sim::disk disk;
+  leave_active(disk);
+  disk.plant_directory("/data/agent");
+  harness h(disk);
+  REQUIRE(h.open());
+  CHECK(h.metrics.foreign_files.value() == 0);
+}
+
 TEST_CASE("recovery: an active file is removed only where it provably holds nothing", "[ingest]") {
   const std::string header = file_header(segment_kind::ingest);
   for (const std::string& empty : {std::string(), header.substr(0, 5), header,

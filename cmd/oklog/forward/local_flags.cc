@@ -5,14 +5,9 @@
 
 #include "cmd/oklog/machine_zones.h"
 #include "cmd/oklog/unused_flags.h"
+#include "oklog/ingest/ingest_log.h"
 
 namespace oklog::cmd {
-namespace {
-
-// The spool is in the ingest directory, so deleting a node's data also resets the read positions.
-constexpr const char* spool_in_data = "/agent";
-
-}  // namespace
 
 void local_flags::declare(flags& to) {
   to.own_variables();
@@ -58,7 +53,7 @@ std::optional<int> local_flags::apply(const flags& from, const configured_words&
   auto made = std::make_unique<node::local_inputs>();
   node::forward_config& how = made->how;
   how.ack = session::promise::durable;
-  how.spool = of.in.path + spool_in_data;
+  how.spool = of.in.path + "/" + ingest::local_spool_name;
   how.filter = of.in.log.receive.filter;
   if (const auto code = delivery_.apply(from, how)) return code;
   if (const auto code = fleet_.apply(from, how)) return code;

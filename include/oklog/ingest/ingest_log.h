@@ -39,6 +39,10 @@
 
 namespace oklog::ingest {
 
+// A node that has inputs of its own keeps their spool in this folder of the ingest directory, so
+// that deleting the node's data also resets the read positions.
+inline constexpr const char* local_spool_name = "agent";
+
 // The segments of an ingester's queue of which something cannot be read by anybody: answers must
 // not pass for complete because of them.
 //
