@@ -277,11 +277,13 @@ const loss_scenario queue_lost_scenario("queue_lines_lost", [] {
 const loss_scenario node_lost_scenario("node_lines_lost", [] {
   output_cluster c(2);
   const std::string id = c.id(1);
+  c.world.run_for(10s);  // The other node needs to learn how far this one's queue has been emptied.
   c.kill(1);
   REQUIRE(c.all_see(1, "dead", 2min));
   REQUIRE(c.post(0, "/-/forget?accept-loss&name=" + id) / 100 == 2);
   const loss::entry lost = c.only("node_lines_lost");
   CHECK(loss::subject_id_of(lost) == id);
+  CHECK(lost.from > lost.last - 1h);  // Older lines had left the node's queue.
   CHECK(lost.to <= lost.last);
   return c.report();
 });

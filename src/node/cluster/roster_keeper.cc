@@ -482,7 +482,8 @@ env::awaitable<result<>> roster_keeper::give_up(ulid id) {
       known = true;
       changed |= r.retire(id, {1, now});
     }
-    return changed;
+    // The node's last low-water mark limits the loss, but only if it has the entry's incarnation.
+    return look_at_ingesters(r) || changed;
   });
   if (!done) co_return done.error();
   if (!known)
