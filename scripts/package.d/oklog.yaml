@@ -10,7 +10,8 @@
 # Keep lines for this long, unless their topic has its own retention rule. The default is 7d.
 #store.segment-retain: 30d
 
-# Delete old lines early if the stored data exceeds this size. By default, there is no limit.
+# Delete old lines early if the stored data exceeds this share of the disk, or a size such as 500GB.
+# By default, there is no limit.
 #store.segment-retain-size: 80%
 
 # --- Network ---
@@ -36,8 +37,8 @@
 #tls.key: /etc/oklog/node.key
 #tls.ca: /etc/oklog/ca.crt
 
-# Replace passwords with *** before lines are stored.
-#mask: ['(?i)password[=: ]+(\S+)']
+# Replace the word that follows "password" with *** before lines are stored. This also applies to JSON.
+#mask: ['(?i)password["=: ]+([^"&\s]+)']
 
 # --- Cluster ---
 # Join these peers. They must be able to connect to this node's "api" and "cluster" addresses.

@@ -79,7 +79,10 @@ class ConfigFile(oklog.Case):
         self.assertGreater(len(own), 3)
         places = ("api", "addr.file", "cluster", "ingest.fast", "ingest.durable", "ingest.path", "store.path", "tls.key",
                   "bucket.endpoint")
-        self.run_with({name: here[name] for name in (*places, *shown) if name in here} | own)
+        node = self.run_with({name: here[name] for name in (*places, *shown) if name in here} | own)
+        node.forward(b'{"password":"one","user":"ann"}\n{"msg":"password=two","user":"bob"}\n')
+        stored = oklog.until(lambda: b"bob" in (found := node.query("-q", "user").stdout) and found, "both lines")
+        self.assertEqual(stored, b'{"password":"***","user":"ann"}\n{"msg":"password=***","user":"bob"}\n')
 
 
 if __name__ == "__main__":
