@@ -139,8 +139,10 @@ result<> check_notifiers(const std::vector<std::string>& addresses, const settin
   for (const std::string& address : addresses) {
     const result<> valid = check_receiver_address(address, how);
     if (valid) continue;
-    const bool is_valid_alone = check_receiver_address(address, {}).has_value();
-    return blame_key(is_valid_alone ? "settings" : "notify", valid.error());
+    // The address is to blame only if it fails in the same way without any settings.
+    const result<> alone = check_receiver_address(address, {});
+    const bool is_same = !alone && alone.error().what == valid.error().what;
+    return blame_key(is_same ? "notify" : "settings", valid.error());
   }
   if (addresses.empty()) return check_template(body_template, how);
   for (const auto& [name, value] : how) {

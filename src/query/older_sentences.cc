@@ -86,6 +86,7 @@ error_cause older_cause(unsigned status, std::string_view sentence) {
 error with_older_key(error e) {
   if (!error_position_of(e).key.empty()) return e;
   const std::string message = e.what;
+  if (message.starts_with("template, ")) return blame_key("template", std::move(e));
   const std::size_t colon = message.find(": ");
   const std::string key = message.substr(0, colon);
   const bool is_key = key.find(' ') == key.npos || key.starts_with("panel ");

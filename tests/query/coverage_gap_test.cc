@@ -111,6 +111,7 @@ TEST_CASE("older sentences: the invalid key is found in an older node's message"
   CHECK(position_in("more_than: expected a whole number").reason == "expected a whole number");
   CHECK(position_in("panel 2: kind: expected bars").key == "panel 2");
   CHECK(position_in("none of these receivers uses the setting x").key == "settings");
+  CHECK(position_in("template, line 1, column 5: no such setting").key == "template");
   CHECK(position_in("ftp://a cannot receive alerts").key == "notify");
   CHECK(position_in("this node must be upgraded first").key.empty());
   CHECK(error_position_of(with_older_key(blame_key("notify", fail(errc::invalid, "a: b")))).key ==

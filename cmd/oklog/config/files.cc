@@ -448,8 +448,9 @@ std::string typed_object::mistake(const error& failure) const {
   const auto renamed = file_keys.find(position.key);
   const bool is_renamed = renamed != file_keys.end();
   const std::string& key = is_renamed ? renamed->second : position.key;
-  const std::string message =
-      is_renamed && !position.reason.empty() ? key + ": " + position.reason : failure.what;
+  const std::string message = is_renamed && !position.reason.empty()
+                                  ? key + ": " + printable(position.reason)
+                                  : failure.what;
   const int line = lines.at(lines.contains(key) ? key : "");
   return file + ":" + std::to_string(line) + ": " + std::string(kind->noun) + " " + excerpt(name) +
          ": " + message;

@@ -21,7 +21,7 @@ struct typed_object {
   std::string file;
   std::map<std::string, int> lines;  // Each key's line number. "" is the whole object.
 
-  // Formats an error as "FILE:LINE: KIND NAME: why". LINE locates the key that `why` begins with.
+  // Formats an error as "FILE:LINE: KIND NAME: MESSAGE", where LINE locates the error's key.
   std::string mistake(const error& failure) const;
 };
 

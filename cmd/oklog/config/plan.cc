@@ -87,16 +87,28 @@ class config_planner {
     if (needed && *needed) plan_.changes.push_back(change);
     if (needed) co_return result<>{};
     if (needed.error().code != errc::invalid) co_return needed.error();
-    std::string why =
-        change.typed == nullptr ? needed.error().what : change.typed->mistake(needed.error());
-    why = without_form_secrets(why, form_of(*change.after.kind, change.after.document),
-                               files_.secrets);
-    if (change.typed == nullptr) {
-      plan_.mistakes.push_back("-prune cannot remove " + change.title() + ": " + why);
-    } else {
-      plan_.mistakes.push_back(without_form_secrets(why, change.typed->form, files_.secrets));
-    }
+    const error failure = without_secrets(needed.error(), change);
+    plan_.mistakes.push_back(change.typed == nullptr
+                                 ? "-prune cannot remove " + change.title() + ": " + failure.what
+                                 : change.typed->mistake(failure));
     co_return result<>{};
+  }
+
+  // Hides the secrets of the stored object and of the one in the file.
+  error without_secrets(const error& failure, const config_change& change) const {
+    const ordered_json stored = form_of(*change.after.kind, change.after.document);
+    const auto hide = [&](const std::string& message) {
+      std::string text = without_form_secrets(message, stored, files_.secrets);
+      if (change.typed == nullptr) return text;
+      return without_form_secrets(text, change.typed->form, files_.secrets);
+    };
+    const error_position& position = error_position_of(failure);
+    if (position.key.empty() || position.reason.empty()) {
+      return blame_key(position.key, fail(failure.code, hide(failure.what)));
+    }
+    error hidden = invalid_key(position.key, hide(position.reason));
+    hidden.what = hide(failure.what);
+    return hidden;
   }
 
   // Fills in the details of the change, and returns false if there is nothing to do.

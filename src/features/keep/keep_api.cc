@@ -4,6 +4,7 @@
 #include "api/params.h"
 #include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/http/url.h"
 #include "oklog/query/terminal.h"
 #include "oklog/record/topic.h"
@@ -19,10 +20,10 @@ result<duration> read_keep_time(std::string_view place, std::string_view text) {
   const auto time = parse_long_duration(text);
   const bool whole = time && *time % std::chrono::seconds(1) == duration::zero();
   if (whole && *time > duration::zero() && *time <= keep_time_max) return *time;
-  return bad_request(
-      std::string(place) + ": \"" + excerpt(text) +
-      "\" is not a valid retention period. Use a duration such as 36h, 1d, 2w, 90d or 2y, up to " +
-      format_long_duration(keep_time_max));
+  return invalid_key(std::string(place), "\"" + excerpt(text) +
+                                             "\" is not a valid retention period. Use a duration "
+                                             "such as 36h, 1d, 2w, 90d or 2y, up to " +
+                                             format_long_duration(keep_time_max));
 }
 
 bool may_see_topic(const access::principal& who, std::string_view topic) {
@@ -34,7 +35,7 @@ result<keep_change> change_asked_by(const http::request& r, bool removes) {
   if (removes && !disk.empty())
     return bad_request("retention periods cannot be given when removing a rule");
   if (!removes && disk.empty())
-    return bad_request("disk: a retention period such as 7d is required");
+    return invalid_key("disk", "a retention period such as 7d is required");
   TRY_LET(keep_change change,
           read_keep_change(r.param("topic").value_or(""), disk, r.param("bucket").value_or("")));
   change.anyway = r.param("anyway") == "1";

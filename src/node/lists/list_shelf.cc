@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "node/cluster/ask_members.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/size_text.h"
 #include "oklog/cluster/abilities.h"
 #include "oklog/http/url.h"
@@ -119,8 +120,8 @@ result<> list_shelf::check_alert_room(const std::string& name, std::uint64_t byt
 result<> list_shelf::check_for_alert(const std::string& name) const {
   if (of_alerts_.contains(name)) return {};
   if (files_.has(name)) return check_alert_room(name, files_.files().at(name).bytes);
-  return fail(errc::invalid,
-              "list: this node does not have the list. Pass it to the command with -list FILE");
+  return invalid_key("list",
+                     "this node does not have the list. Pass it to the command with -list FILE");
 }
 
 env::awaitable<result<>> list_shelf::wait_for_turn(list_use use) {

@@ -195,6 +195,8 @@ class Applying(ConfigCase):
                                (rule + "notify: {env: NO_SUCH_VARIABLE}", ":4: notify: the variable NO_SUCH_VARIABLE is missing"),
                                (rule + "notify: http://127.0.0.1:1/a\n  set: {colour: red}", ":5: alert x: "),
                                (rule + "notify: ftp://127.0.0.1/setting", ":4: alert x: ftp://127.0.0.1/setting cannot"),
+                               (rule + "notify: pagerduty:us\n  set: {pagerduty.key.file: /k, pagerduty.severity: high}",
+                                ":5: alert x: "),
                                (rule + "fewer-than: 5", ":4: alert x: fewer-than: a rule cannot have both"),
                                (rule + "notify: http://127.0.0.1:1/a\n  template: '{{'", ":5: alert x: template, line 1"),
                                (rule + "during: Mon 09:00-17:00\n  zone: Nowhere/Atlantis", ":5: alert x: zone: "),
@@ -205,6 +207,7 @@ class Applying(ConfigCase):
                                ("alert: []", ':1: unknown key "alert". Did you mean "alerts"?'),
                                ("erasures: []", ':1: unknown key "erasures"'),
                                ("retention:\n- topic: a\n  disk: 7d\n  bucket: 1y", ":2: retention rule a: "),
+                               ("retention:\n- topic: a\n  disk: 30x", ":3: retention rule a: disk: "),
                                ("drop:\n- name: d\n  keep: 200%", ":3: drop rule d: keep: "),
                                ("outputs:\n- name: o\n  to: nowhere://x", ":3: output o: to: "),
                                ("inputs:\n- name: i\n  path: /a\n  topci: b", ":4: "),
@@ -244,6 +247,10 @@ class Applying(ConfigCase):
         said += self.apply(rule % (2, f"'{base}/SECRET5'", "'X-Tenant: ...'"), "-yes -json")
         self.assertIn("(new secret)", said)
         self.assertNotIn("SECRET", said)
+
+    def test_hiding_a_secret_does_not_change_the_file_name_in_an_error(self) -> None:
+        text = "alerts:\n- name: a\n  more-than: 0\n  notify: http://127.0.0.1:1/a\n  set: {colour: {env: COLOUR}}"
+        self.assertIn("rules.yaml:5: alert a: ", self.apply(text, code=1, COLOUR="rules"))
 
     def test_an_export_hides_secrets_however_their_names_are_spelled_and_applying_it_keeps_them(self) -> None:
         url = self.hook().url

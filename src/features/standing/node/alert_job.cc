@@ -10,6 +10,7 @@
 #include "features/standing/node/new_pattern_feed.h"
 #include "features/standing/node/replacement_notifier.h"
 #include "oklog/api/saved_question.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/document/refusals.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
@@ -550,9 +551,9 @@ result<> check_alert(std::string_view text) {
   TRY_LET(const standing::alert_rule rule, standing::parse_alert(text));
   const bool keeps_lines = !rule.of_calc() && !rule.of_shapes();
   if (!keeps_lines && !output::template_fields(rule.body_template).empty()) {
-    return fail(errc::invalid,
-                "template: {{field.NAME}} requires a matching line, but a rule with -calc or -new "
-                "does not keep lines. For the value of -by, use {{value}}");
+    return invalid_key("template",
+                       "{{field.NAME}} requires a matching line, but a rule with -calc or -new "
+                       "does not keep lines. For the value of -by, use {{value}}");
   }
   return output::check_notifiers(rule.notify, rule.settings, rule.body_template);
 }

@@ -1,6 +1,7 @@
 #include "features/standing/node/alert_lists.h"
 
 #include "features/standing/alert_rule.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/env/task_group.h"
 
 namespace oklog::node {
@@ -26,7 +27,7 @@ document_keeper::check with_list_check(document_keeper::check check, const list_
     const std::string name = standing::list_of_job(text);
     if (name.empty()) return {};
     if (lists == nullptr)
-      return fail(errc::invalid, "list: this node does not support searching with lists");
+      return invalid_key("list", "this node does not support searching with lists");
     const std::vector<ulid> older = formats.outdated(needed);
     if (!older.empty() && !document::is_paused(text)) {
       return fail(errc::invalid,
