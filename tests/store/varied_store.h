@@ -111,9 +111,9 @@ class varied_store {
     pod_lines lines = make_pod_lines(random_, services, hour_lines);
     test::line_maker maker(random_.next());
     const std::uint64_t begin_ms = test::first_ms + hours_written_++ * window_ms;
-    const std::uint64_t index_interval = random_.chance(1, 2) ? 1 : window_ms / written_ms;
+    const std::uint64_t time_scale = random_.chance(1, 2) ? 1 : window_ms / written_ms;
     for (pod_line& line : lines) {
-      const std::uint64_t ms = begin_ms + (line.id.ms() - test::first_ms) * index_interval;
+      const std::uint64_t ms = begin_ms + (line.id.ms() - test::first_ms) * time_scale;
       line.id = ulid::make(ms, line.id.stream(), line.id.seq());
       if (only_) std::ranges::replace(line.text, '\n', ' ');
       if (line.service() == services - 1) line.topic = "api";

@@ -261,12 +261,11 @@ bool explain_alert_hours(env::environment env, const standing::alert_rule& rule)
   const auto zone = machine_zones(env)->named(rule.zone.empty() ? "UTC" : rule.zone);
   if (!zone) return false;
   const wall_time now = env.clock.now();
-  const auto index_interval =
-      standing::working_hours(rule.periods, **zone).stretch_at(unix_ms(now));
-  if (index_interval.open)
-    return !rule.of_silence() || index_interval.begin <= unix_ms(now - rule.over - rule.delay);
+  const auto period = standing::working_hours(rule.periods, **zone).stretch_at(unix_ms(now));
+  if (period.open)
+    return !rule.of_silence() || period.begin <= unix_ms(now - rule.over - rule.delay);
   (void)say_alert("the rule is outside its hours until " +
-                      time_in_rule_zone(env, rule, from_unix_ms(index_interval.end)),
+                      time_in_rule_zone(env, rule, from_unix_ms(period.end)),
                   exit_done);
   return false;
 }

@@ -355,9 +355,9 @@ alert_evaluator::measure alert_evaluator::usual(std::int64_t now) const {
 }
 
 void alert_evaluator::find_silence(std::int64_t now) {
-  const hours_stretch index_interval = hours_.stretch_at(now);
-  if (!index_interval.open) return;
-  const std::int64_t earliest = std::max(begun_, index_interval.begin + terms_.over_ms);
+  const hours_stretch period = hours_.stretch_at(now);
+  if (!period.open) return;
+  const std::int64_t earliest = std::max(begun_, period.begin + terms_.over_ms);
   const std::int64_t to = evaluated_to_ + 1;
   for (auto& [value, w] : values_) {
     std::int64_t from = std::max({w.evaluated_to, earliest, evaluated_to_ - terms_.over_ms});
@@ -472,19 +472,19 @@ void alert_evaluator::review_excess(std::int64_t now) {
 
 void alert_evaluator::review(const alert_key& about, live_alert& a, const measure& by,
                              std::int64_t now) {
-  const hours_stretch index_interval = hours_.stretch_at(now);
-  if (!index_interval.open || a.too_few_lines) return;
+  const hours_stretch period = hours_.stretch_at(now);
+  if (!period.open || a.too_few_lines) return;
   const bool ever = !a.is.held.empty();
   const time_range_ms last = ever ? a.is.held.last() : time_range_ms();
   if (a.is.fires()) {
     if (ever && by.at < last.end + by.quiet) return;
     // The previous hours may have ended while no node was running the rule.
-    const bool hours_ended = std::max(fired_ms(a.is), last.end) < index_interval.begin;
+    const bool hours_ended = std::max(fired_ms(a.is), last.end) < period.begin;
     resolve(about, a, now, hours_ended ? reason_hours_ended : "");
     return;
   }
   if (!ever || last.end <= by.at) return;
-  if (last.end <= index_interval.begin && !rule_.of_calc()) return;
+  if (last.end <= period.begin && !rule_.of_calc()) return;
   if (by.lasting > 0 && std::min(last.end, by.upto) - last.begin < by.lasting) {
     note_pending(about, a);
   } else if (rule_.of_silence() && about.starts_with('=')) {
@@ -512,8 +512,8 @@ bool alert_evaluator::confirm(const std::map<std::string, std::uint64_t>& counts
 }
 
 void alert_evaluator::fire(const alert_key& about, live_alert& a, std::int64_t now) {
-  const hours_stretch index_interval = hours_.stretch_at(now);
-  if (!index_interval.open) return;
+  const hours_stretch period = hours_.stretch_at(now);
+  if (!period.open) return;
   alert_record& r = a.is;
   if (about.starts_with('=')) {
     if (values_firing_ >= alerts_firing_max) {
@@ -535,7 +535,7 @@ void alert_evaluator::fire(const alert_key& about, live_alert& a, std::int64_t n
   r.turn = r.fired = next_turn(r, now, true);
   r.notified.clear();
   // A condition that outlasts a break needs a new start time, which determines the alert's ID.
-  r.since = std::max(r.held.last().begin, index_interval.begin);
+  r.since = std::max(r.held.last().begin, period.begin);
   if (!r.reason.empty()) r.since = std::max(r.since, r.resolved);
   r.reason.clear();
   while (used_starts_.contains({about, r.since})) ++r.since;

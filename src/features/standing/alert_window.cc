@@ -68,7 +68,7 @@ std::uint64_t alert_window::count(std::int64_t at, const window_options& t) cons
 }
 
 bool alert_window::is_thinned_at(const ulid& id, const window_options& t) const {
-  const auto at = std::ranges::lower_bound(gaps_, ms_of(id) / t.over_ms, {}, &gap::index_interval);
+  const auto at = std::ranges::lower_bound(gaps_, ms_of(id) / t.over_ms, {}, &gap::interval_number);
   return at != gaps_.end() && at->first <= id && id <= at->last;
 }
 
@@ -84,13 +84,13 @@ std::int64_t alert_window::newest() const {
   return ms_of(ids_.back());
 }
 
-void alert_window::leave_out(std::int64_t index_interval, const ulid& first, const ulid& last,
+void alert_window::leave_out(std::int64_t interval_number, const ulid& first, const ulid& last,
                              std::size_t count) {
   const auto at =
-      std::lower_bound(gaps_.begin(), gaps_.end(), index_interval,
-                       [](const gap& g, std::int64_t s) { return g.index_interval < s; });
-  if (at == gaps_.end() || at->index_interval != index_interval) {
-    gaps_.insert(at, {index_interval, first, last, count});
+      std::lower_bound(gaps_.begin(), gaps_.end(), interval_number,
+                       [](const gap& g, std::int64_t s) { return g.interval_number < s; });
+  if (at == gaps_.end() || at->interval_number != interval_number) {
+    gaps_.insert(at, {interval_number, first, last, count});
     return;
   }
   at->first = std::min(at->first, first);
@@ -102,11 +102,11 @@ void alert_window::thin(const window_options& t) {
   const auto keep = static_cast<std::ptrdiff_t>(t.decisive);
   auto into = ids_.begin();
   for (auto begin = ids_.begin(); begin != ids_.end();) {
-    const std::int64_t index_interval = ms_of(*begin) / t.over_ms;
+    const std::int64_t interval_number = ms_of(*begin) / t.over_ms;
     const auto end =
-        std::lower_bound(begin, ids_.end(), first_of_ms((index_interval + 1) * t.over_ms));
+        std::lower_bound(begin, ids_.end(), first_of_ms((interval_number + 1) * t.over_ms));
     if (end - begin > 2 * keep) {
-      leave_out(index_interval, *(begin + keep), *(end - keep - 1),
+      leave_out(interval_number, *(begin + keep), *(end - keep - 1),
                 static_cast<std::size_t>(end - begin - 2 * keep));
       into = std::move(begin, begin + keep, into);
       into = std::move(end - keep, end, into);

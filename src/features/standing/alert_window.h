@@ -80,12 +80,12 @@ class alert_window {
 
   // Summarizes the matches that thin() dropped from the middle of one interval.
   struct gap {
-    std::int64_t index_interval = 0;
+    std::int64_t interval_number = 0;
     ulid first;
     ulid last;
     std::uint64_t left_out = 0;
   };
-  void leave_out(std::int64_t index_interval, const ulid& first, const ulid& last,
+  void leave_out(std::int64_t interval_number, const ulid& first, const ulid& last,
                  std::size_t count);
 
   std::vector<ulid> ids_;    // ascending

@@ -295,8 +295,8 @@ env::awaitable<bool> file_input::impl::until_surveyed() {
 
 env::awaitable<result<>> file_input::impl::reset(std::string name) {
   if (sink_ == nullptr) co_return fail(errc::busy, "the agent has not started reading yet");
-  const bool scanned_file = co_await until_surveyed();
-  if (!scanned_file) co_return fail(errc::cancelled, "the agent is stopping");
+  const bool scanned = co_await until_surveyed();
+  if (!scanned) co_return fail(errc::cancelled, "the agent is stopping");
   files idle;
   std::vector<std::string> ids;
   for (auto& [id, f] : table_.all()) {

@@ -58,13 +58,13 @@ class batch_prefilter {
   batch_candidates candidates(const where_clause& clause);
 
  private:
-  struct index_interval {
+  struct row_range {
     std::uint32_t first;
     std::uint32_t rows;
   };
   struct stream {
     record_origin origin;
-    std::vector<index_interval> stretches;
+    std::vector<row_range> stretches;
   };
 
   prefiltered_field* field_of(const field_name& name);
@@ -121,9 +121,9 @@ void batch_prefilter::read_labels(prefiltered_field& field) {
     const field_values found = reader_.find(field.name, of.origin);
     if (found.there == truth::yes) {
       const std::uint32_t value = field.values.number_of(found.values.front());
-      for (const index_interval& s : of.stretches) field.add(value, s.first, s.rows);
+      for (const row_range& s : of.stretches) field.add(value, s.first, s.rows);
     } else if (found.there == truth::no) {
-      for (const index_interval& s : of.stretches) field.absent.set(s.first, s.rows, true);
+      for (const row_range& s : of.stretches) field.absent.set(s.first, s.rows, true);
     }
   }
 }

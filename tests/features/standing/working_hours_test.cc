@@ -129,13 +129,12 @@ TEST_CASE("working hours: random periods round-trip, and their stretches agree w
     };
     const std::int64_t at =
         instant(seed % 2 == 0 ? "03-26T00:00" : "10-29T00:00") + below(300'000'000);
-    const hours_stretch index_interval = working_hours(periods, zone).stretch_at(at);
-    CHECK(is_open(index_interval.begin - 1) != index_interval.open);
-    CHECK(is_open(index_interval.end) != index_interval.open);
+    const hours_stretch found = working_hours(periods, zone).stretch_at(at);
+    CHECK(is_open(found.begin - 1) != found.open);
+    CHECK(is_open(found.end) != found.open);
     for (const std::int64_t inside :
-         {at, index_interval.begin, index_interval.end - 1,
-          index_interval.begin + below(index_interval.end - index_interval.begin)})
-      CHECK(is_open(inside) == index_interval.open);
+         {at, found.begin, found.end - 1, found.begin + below(found.end - found.begin)})
+      CHECK(is_open(inside) == found.open);
   }
 }
 

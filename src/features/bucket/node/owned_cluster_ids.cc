@@ -108,7 +108,7 @@ std::vector<ulid> owned_cluster_ids::still_running() const {
   return ids;
 }
 
-env::awaitable<result<std::map<ulid, ulid>>> owned_cluster_ids::successor_objects(
+env::awaitable<result<std::map<ulid, ulid>>> owned_cluster_ids::adopting_clusters(
     std::vector<ulid> clusters) {
   std::map<ulid, ulid> found;
   for (std::size_t i = 0; i < std::min(clusters.size(), neighbours_max); ++i) {
@@ -129,10 +129,10 @@ env::awaitable<result<>> owned_cluster_ids::refuse_if_taken(ulid old) {
                                         format(context_.client.where()) +
                                         ". Run `oklog bucket` to list the clusters that do");
   }
-  CO_TRY_LET(const auto continued, co_await successor_objects(present));
-  if (const auto successor_object = continued.find(old); successor_object != continued.end()) {
+  CO_TRY_LET(const auto continued, co_await adopting_clusters(present));
+  if (const auto adopter = continued.find(old); adopter != continued.end()) {
     co_return fail(errc::conflict,
-                   "cluster " + format(successor_object->second) +
+                   "cluster " + format(adopter->second) +
                        " has already adopted that cluster. If it is also lost, adopt it instead, "
                        "which makes the data of both clusters searchable");
   }
@@ -234,7 +234,7 @@ env::awaitable<result<std::vector<api::bucket_neighbour>>> owned_cluster_ids::ne
     return id == context_.index.cluster() || (known && known->cluster(id) != nullptr);
   });
   ids.resize(std::min(ids.size(), neighbours_max));
-  CO_TRY_LET(const auto continued, co_await successor_objects(ids));
+  CO_TRY_LET(const auto continued, co_await adopting_clusters(ids));
   std::vector<api::bucket_neighbour> found;
   for (const ulid& id : ids) {
     api::bucket_neighbour one;

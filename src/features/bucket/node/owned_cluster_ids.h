@@ -38,7 +38,7 @@ class owned_cluster_ids {
   env::awaitable<result<>> look_at_adopted(bucket::contents_ptr known);
   env::awaitable<result<std::optional<wall_time>>> last_alive(ulid cluster);
   // Maps each adopted ID to the cluster that adopted it, ignoring this cluster's own adoptions.
-  env::awaitable<result<std::map<ulid, ulid>>> successor_objects(std::vector<ulid> clusters);
+  env::awaitable<result<std::map<ulid, ulid>>> adopting_clusters(std::vector<ulid> clusters);
   env::awaitable<result<>> refuse_if_taken(ulid old);
   env::awaitable<result<>> refuse_if_alive(ulid old);
   env::awaitable<result<>> inherit_columns(ulid old);

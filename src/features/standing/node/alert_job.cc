@@ -405,8 +405,8 @@ api::standing_status alert_job::status() const {
   late_.describe(s);
   if (!feed_ && !setup_trouble_.empty()) s.state = "waiting";
   const standing::working_hours& hours = shapes_ ? shapes_->hours() : counts_.value().hours();
-  const standing::hours_stretch index_interval = hours.stretch_at(unix_ms(env_.clock.now()));
-  if (!index_interval.open) s.hours_begin = from_unix_ms(index_interval.end);
+  const standing::hours_stretch period = hours.stretch_at(unix_ms(env_.clock.now()));
+  if (!period.open) s.hours_begin = from_unix_ms(period.end);
   const auto is_unjudged = [](const api::alert_status& a) { return a.state == "unjudged"; };
   auto blind = sight_.unjudged();
   if (blind && std::ranges::none_of(s.alerts, is_unjudged)) s.alerts.push_back(std::move(*blind));

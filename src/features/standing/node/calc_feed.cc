@@ -95,9 +95,8 @@ env::awaitable<void> calc_feed::evaluate() {
     const duration longest = judged_ ? calc_pause_max : calc_retry_max;
     duration pause = std::min(rule.over / calcs_in_window, longest);
     const wall_time now = env_.clock.now();
-    const standing::hours_stretch index_interval = evaluator_.hours().stretch_at(unix_ms(now));
-    if (!index_interval.open)
-      pause = std::min<duration>(pause, from_unix_ms(index_interval.end) - now);
+    const standing::hours_stretch period = evaluator_.hours().stretch_at(unix_ms(now));
+    if (!period.open) pause = std::min<duration>(pause, from_unix_ms(period.end) - now);
     ask_at_ = env_.clock.boot() + pause;
   }
   if (judged_) with_.sight.note_nothing_missed();

@@ -37,7 +37,7 @@ class range_source final : public vector_source {
   }
 
  private:
-  struct index_interval {
+  struct value_run {
     series_number series;
     std::uint32_t end;  // The first step after the run.
     double value;
@@ -56,25 +56,25 @@ class range_source final : public vector_source {
       std::uint32_t change = function_->depends_on_step() ? w.step + 1 : steps_of(w.begin).end;
       if (w.end < cells.size()) change = std::min(change, steps_of(w.end).first);
       starting_[w.step].push_back({series, change, function_->value(w)});
-      evaluation_.use_bytes(sizeof(index_interval));
+      evaluation_.use_bytes(sizeof(value_run));
       evaluation_.use_points(change - w.step);
       w.step = change;
     }
   }
 
   result<> fill(std::uint32_t step, instant_vector& out) override {
-    std::erase_if(current_, [&](const index_interval& s) { return s.end <= step; });
-    const std::vector<index_interval> starting = std::move(starting_[step]);
+    std::erase_if(current_, [&](const value_run& s) { return s.end <= step; });
+    const std::vector<value_run> starting = std::move(starting_[step]);
     current_.insert(current_.end(), starting.begin(), starting.end());
     out.reserve(current_.size());
-    for (const index_interval& s : current_) out.push_back({s.series, s.value});
+    for (const value_run& s : current_) out.push_back({s.series, s.value});
     return {};
   }
 
   std::unique_ptr<range_function> function_;
   std::vector<step_range> steps_of_span_;
-  std::vector<std::vector<index_interval>> starting_;  // The runs that start at each step.
-  std::vector<index_interval> current_;
+  std::vector<std::vector<value_run>> starting_;  // The runs that start at each step.
+  std::vector<value_run> current_;
 };
 
 // Returns the labels that the selector mentions exactly once, and with `=`.
