@@ -23,10 +23,11 @@ BANNED = [
 ]
 
 # Code must not search oklog's own messages, because rewording one would then change behaviour.
-MESSAGE = (r"\b(what|why|sentence|failure|not_ready)|\b(gap\w*|notice|warning|problem|n)\.text"
+MESSAGE = (r"\b(what|why|sentence|failure|not_ready)|\.note|\b(gap\w*|notice|warning|problem|n)\.text"
            r"|\b(missing|given_up)(\[\w*\]|\.\w+\(\w*\))\.text")
-# A search for a single character, such as a line feed, does not depend on the wording.
-SEARCH = r"\)?\.((r?find|starts_with|ends_with|contains|compare)\((?![')])|(replace|erase)\()"
+# A search for a single character, such as a line feed, does not depend on the wording. A colon is the exception,
+# because it separates a message's key from its reason.
+SEARCH = r"\)?\.((r?find|starts_with|ends_with|contains|compare)\((?!'[^:]|\))|(replace|erase)\()"
 MESSAGE_COMPARISON = re.compile(r'(\.|->)what [!=]= "')
 MESSAGE_COPY = re.compile(r"\b(\w+) = (std::string(_view)?\()?[\w.()>*-]+(\.|->)what\)?;")
 OLDER_SENTENCES = "src/query/older_sentences.cc"

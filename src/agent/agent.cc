@@ -790,10 +790,10 @@ fleet::agent_report agent::describe() const {
   if (r.error.empty()) r.error = r.config_warning;
   std::map<std::string, fleet::input_report> by_name;
   for (const input::source_status& s : sources()) {
-    if (!s.note.empty() && !s.overlap) continue;  // This entry is a note, not a source.
+    if (!s.note.empty() && !s.is_warning) continue;  // This entry is a note, not a source.
     fleet::input_report& i = by_name[s.input];
     i.name = s.input;
-    if (s.overlap) {
+    if (s.is_warning) {
       i.note += (i.note.empty() ? "" : "; ") + s.name + ": " + s.note;
       continue;
     }

@@ -238,8 +238,7 @@ env::awaitable<void> fleet_inputs::pass(duration d, std::vector<input::source_st
   std::map<std::string, fleet::input_observation, std::less<>> all;
   for (const input::source_status& s : seen) {
     const auto [at, fresh] = all.try_emplace(s.input);
-    if (!fresh && s.note.starts_with("skipped"))
-      continue;  // A skipped file does not show that the input works.
+    if (!fresh && s.is_skipped) continue;  // A skipped file does not show that the input works.
     fleet::input_observation& sight = at->second;
     sight.lines += s.lines;
     sight.behind += s.behind;

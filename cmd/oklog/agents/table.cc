@@ -55,8 +55,8 @@ std::string agent_trouble(const api::seen_agent& a) {
   return more == 0 ? first : first + " (and " + std::to_string(more) + " more)";
 }
 
-// Returns the agent's problem, or else a note about overlapping inputs. An overlap may be intended,
-// so it does not affect the sort order.
+// Returns the agent's problem, or else a note about its inputs, such as an overlap. The inputs
+// still work, so a note does not affect the sort order.
 std::string trouble_or_note(const api::seen_agent& a) {
   std::string text = agent_trouble(a);
   if (!text.empty()) return text;

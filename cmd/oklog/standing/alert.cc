@@ -73,12 +73,12 @@ inline int say_alert(const std::string& why, int code) {
 
 constexpr std::uint64_t template_file_max = std::uint64_t{16} * 1024;
 
-// Reports an invalid rule. `why` starts with a document key, which is also the name of the flag.
-int say_wrong_rule(const flags& f, const std::string& why) {
-  std::string part = why.substr(0, why.find(':'));
-  std::replace(part.begin(), part.end(), '_', '-');
-  if (!f.has(part)) return say_alert(why, exit_usage);
-  return f.wrong(part, why.substr(std::min(why.size(), part.size() + 2)));
+// Reports an invalid rule. Most keys of a rule's document have a flag with the same name.
+int say_wrong_rule(const flags& f, const error& e) {
+  std::string flag = error_position_of(e).key;
+  std::ranges::replace(flag, '_', '-');
+  if (flag.empty() || !f.has(flag)) return say_alert(e.what, exit_usage);
+  return f.wrong(flag, message_without_key(e));
 }
 
 std::string lines_word(std::uint64_t n) {
@@ -318,7 +318,7 @@ std::variant<standing::alert_rule, int> rule_of(const flags& f, alert_options& o
   if (auto code = check_alert_extract(f, o, rule.body_template)) return *code;
   // Validate the rule in the same way as the node will.
   auto read = standing::parse_alert(standing::to_json(rule));
-  if (!read) return say_wrong_rule(f, read.error().what);
+  if (!read) return say_wrong_rule(f, read.error());
   // Skip this check for named receivers, because only the node has their addresses.
   if (std::ranges::any_of(rule.notify, document::valid_name)) rule.notify.clear();
   const auto told = output::check_notifiers(rule.notify, rule.settings, rule.body_template);
@@ -343,7 +343,7 @@ std::optional<int> read_receiver(const flags& f, const alert_options& o, standin
   to.settings = settings_of(o.asked);
   if (!o.asked.pattern.topics.empty()) to.topics = access::topic_limit(o.asked.pattern.topics);
   const auto read = standing::parse_receiver(standing::to_json(to));
-  if (!read) return say_wrong_rule(f, read.error().what);
+  if (!read) return say_wrong_rule(f, read.error());
   return std::nullopt;
 }
 

@@ -145,7 +145,8 @@ struct source_status {
   std::string error;            // The latest error, which is cleared once the source recovers.
   std::string note;             // A notice that is not an error, such as "no file matches".
   std::string input;            // The input's name in the config or the fleet. May be empty.
-  bool overlap = false;         // If true, the note says that another input reads this file.
+  bool is_warning = false;      // If true, the note is about the input's settings.
+  bool is_skipped = false;      // If true, the note explains why this path is not read.
   bool is_loss = false;         // If true, the error is about skipped lines, and nothing is stuck.
   std::string format = {};      // The names of the source's log formats, separated by commas.
 };

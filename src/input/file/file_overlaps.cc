@@ -42,7 +42,7 @@ std::vector<source_status> overlap_notes(const std::vector<file_rule>& rules,
     source_status& s = notes.emplace_back();
     s.name = of_both.first;
     s.input = rules[both.second].name;
-    s.overlap = true;
+    s.is_warning = true;
     s.note = title_of_rule(rules[both.first]) + " reads this file" +
              (of_both.count > 1 ? " and " + std::to_string(of_both.count - 1) + " more" : "") +
              " instead of " + title_of_rule(rules[both.second]);

@@ -195,6 +195,7 @@ void file_input::impl::add_skipped(std::vector<source_status>& all) const {
     s.name = path;
     s.input = rules_[skipped.rule].is.name;
     (skipped.is_error ? s.error : s.note) = "skipped: " + skipped.why;
+    s.is_skipped = !skipped.is_error;
     s.is_loss = skipped.is_copy || skipped.is_over_limit;
   }
   for (const std::size_t rule : skipped_.with_more()) {

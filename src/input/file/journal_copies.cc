@@ -245,6 +245,7 @@ void journal_copies::add_status(std::vector<source_status>& all) const {
     if (!log->is_copy) continue;
     source_status& s = all.emplace_back();
     s.name = source;
+    s.is_skipped = !only_reports_;
     s.note = only_reports_
                  ? "its recent lines are also in the journal, so they are stored twice. To skip "
                    "the file, use -exclude or -new-defaults"

@@ -132,6 +132,7 @@ void unfollowed_files::add_status(std::vector<source_status>& all) const {
     source_status& s = all.emplace_back();
     s.name = name;
     s.note = note;
+    s.is_skipped = true;
   }
 }
 

@@ -47,6 +47,7 @@ std::vector<source_status> journal_input::status() const {
     s.name = one.path;
     s.input = names_.front();
     (one.is_error ? s.error : s.note) = "skipped: " + one.why;
+    s.is_skipped = !one.is_error;
   }
   for (const auto& [name, is_known] : is_format_known_) {
     if (is_known) continue;
