@@ -7,6 +7,7 @@
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/keep/keep_screen.h"
 #include "cmd/oklog/standing/standing_flags.h"
+#include "features/standing/calc_limit.h"
 #include "oklog/api/saved_question.h"
 #include "oklog/base/error_cause.h"
 #include "oklog/base/percent.h"
@@ -181,7 +182,10 @@ class config_planner {
     }
     const bool in_time = cluster_.by.environment().clock.boot() < probing_end_;
     if (!changes || question.empty() || !in_time) co_return;
-    const std::string warning = co_await warning_from_lines(cluster_.by, cluster_.node, question);
+    standing::calc_limit calc;
+    calc.function = text_in(document, "calc");
+    const std::string warning =
+        co_await warning_from_lines(cluster_.by, cluster_.node, question, calc.condition());
     if (!warning.empty()) (void)say("config", change.title() + ": " + warning, exit_done);
   }
 

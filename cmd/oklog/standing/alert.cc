@@ -389,7 +389,7 @@ env::awaitable<int> add_alert(http::client by, std::string node, std::string nam
   (void)write_out(as_json ? rule_json(*written)
                           : name + ": " + rule.condition() + by_field + restrictions_text(rule) +
                                 topics + "; " + whom_of(rule) + "\n");
-  const std::string warning = co_await warning_from_lines(by, node, saved);
+  const std::string warning = co_await warning_from_lines(by, node, saved, rule.calc.condition());
   if (!warning.empty()) (void)say_alert(warning, exit_done);
   const bool muted = !list_in(parse_json(written->is.text), "mutes").empty();
   if (muted) (void)say_alert(still_muted(name), exit_done);

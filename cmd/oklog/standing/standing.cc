@@ -91,7 +91,7 @@ env::awaitable<int> add_transfer(http::client by, std::string node, std::string 
                       : name + " sends " + question_shown(rule) + " to " + output::shown(rule.to) +
                             ", starting from " + format_rfc3339(rule.from) +
                             ". Run `oklog standing show " + name + "` to see its progress.\n");
-  const std::string warning = co_await warning_from_lines(by, node, rule.question);
+  const std::string warning = co_await warning_from_lines(by, node, rule.question, std::string());
   if (!warning.empty()) (void)say_standing(warning, exit_done);
   co_return exit_done;
 }

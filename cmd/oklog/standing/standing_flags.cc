@@ -26,6 +26,35 @@ result<query> read_question_of(const standing_flags& s) {
   return parse_query(all, wall_time{}, s.pattern.list);
 }
 
+// `subject` names the part of the rule that the warning is about.
+env::awaitable<std::string> warning_if_unmatched(http::client by, std::string node,
+                                                 std::string question, std::string subject) {
+  // Most alerts wait for rare lines, so a missing field or value alone is not evidence of a
+  // mistake.
+  constexpr std::string_view conclusive =
+      "near elsewhere hidden durations numbers label_value as_text any_case keeps_case escaped "
+      "contains similar user_unit unit_name topic_name";
+  const auto asked = api::read_question(question);
+  if (!asked || !query_warnings(*asked).empty()) co_return "";
+  const auto get = [&](const std::string& target) {
+    auto asking = api::call(by, api::get_request(node + target + "&bucket=no&" + question));
+    return env::with_timeout(by.environment().loop, api::why_patience, "a hint", std::move(asking));
+  };
+  const std::string first_line = "/store/query?limit=1";
+  const std::string explanation = "/store/why?quick=1";
+  const auto found = co_await get(first_line);
+  if (!found || !found->empty()) co_return "";
+  const auto body = co_await get(explanation);
+  const no_match_answer why = body ? read_no_match(*body) : no_match_answer();
+  if (!why.matches || why.reasons.empty() ||
+      std::ranges::count(split(conclusive, ' '), why.reasons.back().code) == 0) {
+    co_return "";
+  }
+  std::string text = "warning: " + subject + " matches no line of the last hour; " + why.sentence();
+  if (why.reasons.back().code == "any_case") co_return text + ". Add -i, or `i: true` in YAML";
+  co_return text + ". There are matches for -search " + shell_word(printable(why.search));
+}
+
 }  // namespace
 
 void declare(flags& f, standing_flags& s) {
@@ -82,31 +111,13 @@ result<std::string> name_of_question(const standing_flags& s) {
 }
 
 env::awaitable<std::string> warning_from_lines(http::client by, std::string node,
-                                               std::string question) {
-  // Most alerts wait for rare lines, so a missing field or value alone is not evidence of a
-  // mistake.
-  constexpr std::string_view conclusive =
-      "near elsewhere hidden durations numbers label_value as_text any_case keeps_case escaped "
-      "contains similar user_unit unit_name topic_name";
-  const auto asked = api::read_question(question);
-  if (!asked || !query_warnings(*asked).empty()) co_return "";
-  const auto get = [&](const std::string& target) {
-    auto asking = api::call(by, api::get_request(node + target + "&bucket=no&" + question));
-    return env::with_timeout(by.environment().loop, api::why_patience, "a hint", std::move(asking));
-  };
-  const std::string first_line = "/store/query?limit=1";
-  const std::string explanation = "/store/why?quick=1";
-  const auto found = co_await get(first_line);
-  if (!found || !found->empty()) co_return "";
-  const auto body = co_await get(explanation);
-  const no_match_answer why = body ? read_no_match(*body) : no_match_answer();
-  if (!why.matches || why.reasons.empty() ||
-      std::ranges::count(split(conclusive, ' '), why.reasons.back().code) == 0) {
-    co_return "";
-  }
-  std::string text = "warning: this query matches no line of the last hour; " + why.sentence();
-  if (why.reasons.back().code == "any_case") co_return text + ". Add -i, or `i: true` in YAML";
-  co_return text + ". There are matches for -search " + shell_word(printable(why.search));
+                                               std::string question, std::string calc_condition) {
+  std::string subject = "this query";
+  std::string warning = co_await warning_if_unmatched(by, node, question, subject);
+  if (!warning.empty() || calc_condition.empty()) co_return warning;
+  question += "&where=" + http::percent_encode(calc_condition);
+  subject = "the condition " + shell_word(excerpt(calc_condition));
+  co_return co_await warning_if_unmatched(by, node, question, subject);
 }
 
 env::awaitable<result<>> require_log_formats(http::client by, std::string node) {

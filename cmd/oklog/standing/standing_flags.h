@@ -40,8 +40,9 @@ output::settings read_settings(const std::vector<std::string>& set);
 
 // Returns a warning if a stored query matches no line of the last hour, but would match one without
 // a mistake such as a misspelled field. Returns "" otherwise, or if the node does not respond soon.
+// The condition of an alert's percent() or count() is checked in the same way, unless it is empty.
 env::awaitable<std::string> warning_from_lines(http::client by, std::string node,
-                                               std::string question);
+                                               std::string question, std::string calc_condition);
 
 // Calls api::write_document() for an alert or output. Rejects search=, mutes, reminders and timed
 // pauses if the node is so old that it would ignore them (rule K30). An alert keeps its mutes

@@ -44,6 +44,27 @@ class SharesAndHours(AlertCase):
             with self.subTest(flags):
                 self.assertIn(advice, self.alert(node, "add", "errors", *flags.split(), code=2)[1])
 
+    def test_a_condition_that_would_match_without_a_mistake_gets_a_warning(self) -> None:
+        node = self.node(*oklog.QUICK).start()
+        node.forward(b"app=shop status=503 duration=900ms\n" + b"app=shop status=200 duration=20ms\n" * 9)
+
+        def warnings(calc: str, app: str = "shop") -> list[str]:
+            limit = "5%" if calc.startswith("percent") else "5"
+            added = self.alert(node, "add", "a", "-replace", "-where", f"app={app}", "-calc", calc, "-above", limit)[1]
+            rules = {"alerts": [{"name": "b", "where": [f"app={app}"], "calc": calc, "above": limit}]}
+            planned = oklog.run("config", "apply", "-", "-dry-run", "-store", node.api, stdin=json.dumps(rules).encode())
+            self.assertEqual(planned.returncode, 4, planned.stderr)
+            return [line for line in (added + planned.stderr.decode()).splitlines() if "warning" in line]
+
+        for calc, correction in (("percent(duration>500)", "duration>500ms"), ("percent(stauts>=500)", "status>=500"),
+                                 ("count(stauts>=500)", "status>=500")):
+            with self.subTest(calc):
+                self.assertEqual([correction in line for line in warnings(calc)], [True, True])
+        self.assertEqual(["this query" in line for line in warnings("percent(status>=500)", "shpo")], [True, True])
+        for calc in ("percent(status>=500)", "percent(duration>5s)", "percent(status=500)", "p95(status)"):
+            with self.subTest(calc):
+                self.assertEqual(warnings(calc), [])
+
     def test_rule_files_set_export_and_remove_the_settings(self) -> None:
         node = self.node(*oklog.QUICK).start()
 
