@@ -7,6 +7,7 @@
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/keep/keep_screen.h"
 #include "cmd/oklog/standing/standing_flags.h"
+#include "features/formats/format_document.h"
 #include "features/standing/calc_limit.h"
 #include "oklog/api/saved_question.h"
 #include "oklog/base/error_cause.h"
@@ -25,6 +26,14 @@ bool may_use_formats(const config_change& change) {
   return !q || q->where.asks_text() || q->lacks_format() || change.after.document.contains("by");
 }
 
+bool removes_or_redefines_format(const config_change& change) {
+  if (change.after.kind->document != formats::format_kind) return false;
+  if (change.what != config_action::change) return change.what == config_action::remove;
+  const auto before = formats::parse_format_document(json_text(change.before.document));
+  const auto after = formats::parse_format_document(json_text(change.after.document));
+  return !before || !after || (*before)->definition() != (*after)->definition();
+}
+
 class config_planner {
  public:
   config_planner(const config_cluster& cluster, const config_options& o, const config_files& files)
@@ -37,7 +46,7 @@ class config_planner {
       CO_TRY(co_await plan_kind(kind));
     }
     CO_TRY(co_await preview_inputs());
-    CO_TRY(co_await preview_removed_formats());
+    CO_TRY(co_await preview_changed_formats());
     co_return std::move(plan_);
   }
 
@@ -258,12 +267,9 @@ class config_planner {
     co_return result<>{};
   }
 
-  // Agents stop labelling lines with a removed format, which the drop rules that saved it rely on.
-  env::awaitable<result<>> preview_removed_formats() {
-    const auto removes_format = [](const config_change& one) {
-      return one.after.kind->document == "format" && one.what == config_action::remove;
-    };
-    if (std::ranges::none_of(plan_.changes, removes_format)) co_return result<>{};
+  // Agents label lines with the current formats, and drop rules rely on those labels.
+  env::awaitable<result<>> preview_changed_formats() {
+    if (std::ranges::none_of(plan_.changes, removes_or_redefines_format)) co_return result<>{};
     CO_TRY_LET(const std::string body, co_await cluster_.ask(http::method::get, "/-/drop"));
     const json listed_rules = parse_json(body);
     for (const json& rule : list_in(listed_rules, "rules")) {
@@ -275,9 +281,11 @@ class config_planner {
       if (std::ranges::any_of(plan_.changes, changes_rule)) continue;
       const std::vector<std::string> saved = texts_in(rule, "formats");
       for (config_change& change : plan_.changes) {
-        if (!removes_format(change) || std::ranges::count(saved, change.after.name) == 0) continue;
+        if (!removes_or_redefines_format(change) ||
+            std::ranges::count(saved, change.after.name) == 0)
+          continue;
         change.objections.push_back("the drop rule " + printable(name) +
-                                    " uses it, and may stop matching new lines");
+                                    " uses it, and may drop more or fewer lines afterwards");
       }
     }
     co_return result<>{};

@@ -207,34 +207,45 @@ env::awaitable<result<>> warn_of_broken_jobs(http::client client, std::string st
   co_return result<>{};
 }
 
-// Agents stop labelling lines with a removed format, which the drop rules that saved it rely on.
-env::awaitable<result<>> remove_log_format(env::environment env, const formats_options& o,
-                                           document::title title, document::version current) {
+// Returns the names of the stored formats that `added` would make read lines differently.
+std::vector<std::string> redefined_formats(const stored_formats& stored, const format_set& added) {
+  std::vector<std::string> names;
+  for (const api::named_edition& one : stored) {
+    const format_ptr after = added.find(one.name);
+    if (!after) continue;
+    const result<format_ptr> before = formats::parse_format_document(one.is.text);
+    if (!before || (*before)->definition() != after->definition()) names.push_back(one.name);
+  }
+  return names;
+}
+
+// Agents label lines with the current formats, and drop rules rely on those labels. Fails if a rule
+// has saved one of the formats that are about to change, or only warns if -anyway is set.
+env::awaitable<result<>> check_drop_rules(env::environment env, const formats_options& o,
+                                          std::vector<std::string> changing) {
+  if (changing.empty()) co_return result<>{};
   const std::string url = o.store + "/-/drop";
   const auto answer = co_await get_search_json(env, url);
-  if (!answer && !o.anyway) {
+  if (!answer && o.anyway) co_return result<>{};
+  if (!answer) {
     co_return with_context("nothing was changed, because the drop rules cannot be checked",
                            answer.error());
   }
-  std::vector<std::string> rules;
-  if (answer) {
-    for (const ordered_json& rule : list_in(answer->json, "rules")) {
-      const std::vector<std::string> saved = texts_in(rule, "formats");
-      if (std::ranges::count(saved, title.name) > 0) rules.push_back(text_in(rule, "name"));
+  std::vector<std::string> uses;
+  for (const ordered_json& rule : list_in(answer->json, "rules")) {
+    for (const std::string& name : texts_in(rule, "formats")) {
+      if (std::ranges::count(changing, name) == 0) continue;
+      uses.push_back(text_in(rule, "name") + " (uses the format " + name + ")");
     }
   }
-  const std::string effect =
-      "these drop rules use the format " + title.name +
-      ", and may stop matching new lines without it: " + printable(join_with(rules, ", "));
-  if (!rules.empty() && !o.anyway) {
+  if (uses.empty()) co_return result<>{};
+  const std::string effect = "these drop rules may drop more or fewer lines afterwards: " +
+                             printable(join_with(uses, ", "));
+  if (!o.anyway) {
     co_return fail(errc::invalid, "nothing was changed, because " + effect +
                                       ". Remove the rules first, or add -anyway");
   }
-  const http::client client(env);
-  CO_TRY(co_await api::delete_document(client, o.store, title, current));
-  print_format_change(o, title.name, "removed",
-                      " was removed. Agents with -fleet no longer label new lines with it.");
-  if (!rules.empty()) (void)say("formats", "warning: " + effect, exit_done);
+  (void)say("formats", "warning: " + effect, exit_done);
   co_return result<>{};
 }
 
@@ -252,6 +263,7 @@ env::awaitable<result<int>> do_formats_action(env::environment env, const format
   const auto old = std::ranges::find(*stored, title.name, &api::named_edition::name);
   result<> outcome;
   if (action == "add") {
+    CO_TRY(co_await check_drop_rules(env, o, redefined_formats(*stored, added)));
     for (const format_ptr& one : added.custom()) {
       if (outcome) outcome = co_await add_log_format(client, o, *stored, one);
     }
@@ -259,7 +271,11 @@ env::awaitable<result<int>> do_formats_action(env::environment env, const format
     CO_TRY_LET(const format_ptr shown, readable_formats(*stored).require(title.name));
     co_return print_log_format(*shown, o.json);
   } else {
-    CO_TRY(co_await remove_log_format(env, o, title, old->is.at));
+    const std::vector<std::string> removed{title.name};
+    CO_TRY(co_await check_drop_rules(env, o, removed));
+    CO_TRY(co_await api::delete_document(client, o.store, title, old->is.at));
+    print_format_change(o, title.name, "removed",
+                        " was removed. Agents with -fleet no longer label new lines with it.");
   }
   // Even if `add` has failed, it may have replaced the file's earlier formats.
   const result<> checked = co_await warn_of_broken_jobs(client, o.store, *stored);
@@ -282,8 +298,8 @@ std::optional<int> check_formats_usage(const flags& f, const formats_options& o)
     return say("formats", "expected `list`, `show NAME`, `add FILE`, `remove NAME` or `test FILE`",
                exit_usage);
   }
-  if (f.typed("anyway") && action != "remove") {
-    return f.wrong("anyway", "applies only to `oklog formats remove`");
+  if (f.typed("anyway") && action != "add" && action != "remove") {
+    return f.wrong("anyway", "applies only to `oklog formats add` and `oklog formats remove`");
   }
   for (const char* name : {"format", "formats"}) {
     if (!f.typed(name)) continue;
@@ -321,7 +337,7 @@ int run_formats(const std::vector<std::string>& args) {
   f.add("store", o.store, "address of any node");
   declare(f, who);
   f.own_variables();
-  f.add("anyway", o.anyway, "remove the format even if a drop rule uses it");
+  f.add("anyway", o.anyway, "replace or remove a format even if a drop rule uses it");
   f.add("format", o.format, "read the log with this format instead of recognizing one");
   f.add("formats", o.formats, "YAML file with formats to test in addition to the built-in ones");
   f.add_json(o.json);

@@ -305,7 +305,7 @@ constexpr command_guide command_guides[] = {
      .words = "NAME is the name of a format. FILE is a YAML file for `add`, and a log for `test`. "
               "Use - for standard input.",
      .actions = "list show add remove test",
-     .groups = {{"REMOVE", "anyway"}, {"TEST", "format formats"}, {"OUTPUT", "json"}}},
+     .groups = {{"ADD AND REMOVE", "anyway"}, {"TEST", "format formats"}, {"OUTPUT", "json"}}},
     {.verb = "drop",
      .examples = R"(
   # Drop successful health checks in the topic web.

@@ -68,6 +68,7 @@ void file_input::impl::add_unknown_formats(std::vector<source_status>& all) cons
     source_status& s = all.emplace_back();
     s.name = rule.is.paths.front();
     s.input = rule.is.name;
+    s.is_warning = true;
     s.note = "this agent does not know the log format " + name +
              ", so it reads these files without a format. Correct the name, or define the format";
   }

@@ -54,6 +54,7 @@ std::vector<source_status> journal_input::status() const {
     source_status& s = out.emplace_back();
     s.name = status_.name;
     s.input = names_.front();
+    s.is_warning = true;
     s.note = "this agent does not know the log format " + name +
              ", so it cannot join that format's entries. Correct the name, or define the format";
   }

@@ -234,7 +234,7 @@ class InACluster(FormatsCase):
         self.do(node, "formats add -", stdin=SHOP)
         self.push(node, "SHOPLOG <O> ann paid 1", "SHOPLOG <O> bob paid 7")
         self.assertIn("dropped 1 of 2 lines", self.do(node, "drop add ann -where buyer=ann -yes"))
-        self.do(node, "formats add -", stdin=SWAPPED)
+        self.do(node, "formats add - -anyway", stdin=SWAPPED)
         self.push(node, "SHOPLOG <O> ann paid 2", "SHOPLOG <O> 7 paid 2")
         self.do(node, "formats remove shop -anyway")
         self.assertEqual(node.stop(), 0)
@@ -260,6 +260,27 @@ class InACluster(FormatsCase):
         self.do(node, "drop remove by-buyer")
         self.assertNotIn("warning", self.do(node, "formats remove shop"))
         self.assertEqual(self.custom(node), {})
+
+    def test_replacing_a_format_that_a_drop_rule_has_saved_requires_anyway(self):
+        node = self.member("n1").start()
+        self.do(node, "formats add -", stdin=SHOP)
+        exported = self.do(node, "config export")
+        self.do(node, "drop add other-buyers -topic web -q SHOPLOG -where buyer!=ann -yes -anyway")
+        other = SHOP.replace("name: shop", "name: cafe").replace("SHOPLOG", "CAFELOG")
+        changed = SHOP.replace(" paid ", " spent ")
+        self.assertRegex(self.do(node, "formats add -", stdin=f"{other}---\n{changed}", code=1), r"other-buyers.*-anyway")
+        refusal = self.do(node, "config apply - -yes", stdin=exported.replace(" paid ", " spent "), code=1)
+        self.assertIn("the drop rule other-buyers uses it", " ".join(refusal.split()))
+        self.assertEqual(list(self.custom(node)), ["shop"])
+        self.assertEqual(self.do(node, "formats show shop"), SHOP)
+
+        # Samples do not affect how lines are read.
+        self.assertNotIn("warning", self.do(node, "formats add -", stdin=SHOP.replace("secretsample", "bob")))
+        self.do(node, "config apply - -yes", stdin=exported.replace("secretsample", "eve"))
+        self.assertIn("eve paid", self.do(node, "formats show shop"))
+
+        self.assertRegex(self.do(node, "formats add - -anyway", stdin=changed), r"(?s)was replaced.*warning: .*other-buyers")
+        self.assertEqual(self.do(node, "formats show shop"), changed)
 
     def test_a_change_warns_of_the_alerts_and_outputs_that_it_breaks(self):
         def warned(verb, stdin=""):
@@ -325,6 +346,19 @@ class OnAgents(FormatsCase):
         oklog.until(lambda: any(one["name"].endswith("third.log") and one["lines"] == 1
                                 for one in json.loads(self.agent_status("-json"))["inputs"]), "the agent to read the file")
         self.assertEqual(self.stored(node.start(), "bob paid")["labels"]["oklog.format"], "shop")
+
+    def test_an_unknown_format_in_a_fleet_input_is_reported_until_the_format_is_added(self):
+        node = self.member("n1").start()
+        self.add_log("first.log", "hello")
+        self.agent("-fleet", node.api, "-fleet.allow", self.where)
+        oklog.until(lambda: b" ok " in oklog.run("agents", "-store", node.api).stdout, "the agent's report")
+        document = {"name": "orders", "path": f"{self.where}/logs/*.log", "format": "shop"}
+        self.do(node, "agents apply - -yes", stdin=json.dumps(document))
+        note = "does not know the log format shop"
+        oklog.until(lambda: note in self.do(node, "agents"), "the agent to report the format")
+        self.assertIn(note, self.do(node, "agents inputs"))
+        self.do(node, "formats add -", stdin=SHOP)
+        oklog.until(lambda: note not in self.do(node, "agents"), "the note to disappear")
 
     def test_the_inputs_of_a_node_use_its_formats(self):
         self.add_log("first.log", "hello")
