@@ -24,6 +24,12 @@ PIPES: dict[str, Any] = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "s
 Outcome = subprocess.CompletedProcess[str]
 
 
+def call_tool(mcp: "subprocess.Popen[str]") -> Any:
+    call = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": "search_lines", "arguments": {}}}
+    print(json.dumps(call), file=mcp.stdin, flush=True)
+    return json.loads(npm_clients.read_line(mcp))["result"]
+
+
 class Front:
     """Serves a node under / and /logs, except for the routes in `pages`. It records the tokens that it receives."""
 
@@ -262,18 +268,13 @@ class Renewal(LoginCase):
         followers = [self.spawn("stream"), self.spawn("stream", "-json"), self.spawn("tail", "-f")]
         mcp = self.spawn("mcp")
 
-        def call_tool() -> Any:
-            call = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": "search_lines", "arguments": {}}}
-            print(json.dumps(call), file=mcp.stdin, flush=True)
-            return json.loads(npm_clients.read_line(mcp))["result"]
-
         def send_line() -> int:
             """Returns the number of renewals so far."""
             sent.append(f"line {len(sent)}")
             self.send("shop", sent[-1] + "\n")
             return len(self.provider.renewals())
 
-        self.assertFalse(call_tool().get("isError"))
+        self.assertFalse(call_tool(mcp).get("isError"))
         oklog.until(lambda: b"\noklog_store_streams 3\n" in self.n1.get("/metrics", issuer.bearer(self.admin))[2],
                     "three streams")
         sent: list[str] = []
@@ -283,7 +284,7 @@ class Renewal(LoginCase):
         for follower in followers:
             lines = [npm_clients.read_line(follower).strip() for _ in sent]
             self.assertEqual([json.loads(line)["line"] if line.startswith("{") else line for line in lines], sent)
-        self.assertIn(sent[-1], json.dumps(call_tool()))  # The tool shows only the newest 20 lines.
+        self.assertIn(sent[-1], json.dumps(call_tool(mcp)))  # The tool shows only the newest 20 lines.
         self.assertEqual(set(self.provider.renewals()), {200})
 
         self.provider.set(disabled=True)
@@ -291,11 +292,26 @@ class Renewal(LoginCase):
             done = self.finish(follower, code)
             self.assertEqual(done.stdout, "")
             self.assertRegex(done.stderr, r"^oklog \w+: warning: your sign-in has ended, .*Run `oklog login -store ")
-        self.assertIn("your sign-in has ended", json.dumps(call_tool()))
+        self.assertIn("your sign-in has ended", json.dumps(call_tool(mcp)))
         self.assertEqual(self.provider.renewals().count(400), 1)
         self.provider.set(disabled=False, seconds=3600)
         self.login("ana")
-        oklog.until(lambda: not call_tool().get("isError"), "the MCP server to use the new sign-in")
+        oklog.until(lambda: not call_tool(mcp).get("isError"), "the MCP server to use the new sign-in")
+
+    def test_a_running_command_uses_the_token_that_another_has_saved_if_it_cannot_renew_it(self) -> None:
+        self.start()
+        self.provider.set(seconds=4)
+        self.login("ana")
+        mcp = self.spawn("mcp")
+        self.assertFalse(call_tool(mcp).get("isError"))
+        expiry = time.time() + 4
+        oklog.until(lambda: time.time() > expiry, "the MCP server's token to expire")
+        self.provider.set(seconds=3600)
+        self.do("query", "tea", code=1)
+        self.age(1801)  # The new token is due for renewal, but is valid for another half hour.
+        self.provider.stop()
+        result = call_tool(mcp)
+        self.assertFalse(result.get("isError"), result)
 
     def test_a_sign_in_survives_an_outage_of_the_provider(self) -> None:
         self.start()
