@@ -101,6 +101,13 @@ class WithoutANode(FormatsCase):
         wrong = self.append("wrong.yaml", SHOP.replace("amount: 12", "amount: 13"))
         self.assertIn("wrong.yaml: line 9: ", self.do(None, "formats test", log, "-formats", wrong, code=1))
 
+    def test_the_example_in_the_manual_works_unchanged(self):
+        page = (pathlib.Path(__file__).resolve().parents[3] / "docs/formats.md").read_text(encoding="utf-8")
+        example = page.split("<!-- custom format -->\n```yaml\n")[1].split("```")[0]
+        log = self.append("shop.log", "2020-01-02 12:00:00 <WARN> cart: a request from 192.0.2.7:80 took 40 ms\n")
+        entry, = self.trial(log, "-formats", self.append("shop.yaml", example))["entries"]
+        self.assertEqual((entry["level"], entry["fields"]["client"], entry["fields"]["duration"]), ("warn", "192.0.2.7", "40ms"))
+
     def test_a_second_formats_file_is_refused_unless_it_is_used(self):
         log = self.append("a.log", "SHOPLOG <X> ann paid 5\n")
         other = self.append("other.yaml", SHOP.replace("name: shop", "name: other").replace("SHOPLOG", "OTHERLOG"))
