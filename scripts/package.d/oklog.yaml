@@ -37,8 +37,9 @@
 #tls.key: /etc/oklog/node.key
 #tls.ca: /etc/oklog/ca.crt
 
-# Replace the word that follows "password" with *** before lines are stored. This also applies to JSON.
-#mask: ['(?i)password["=: ]+([^"&\s]+)']
+# Replace the value in password=VALUE or "password": "VALUE" with *** before lines are stored. This
+# mask ends at a space or "&". See "Masks" in the manual's reference/agents.md for other cases.
+#mask: ['(?i)password\W? *[=:] *"?([^"&\s]+)']
 
 # --- Cluster ---
 # Join these peers. They must be able to connect to this node's "api" and "cluster" addresses.

@@ -83,6 +83,10 @@ class ConfigFile(oklog.Case):
         node.forward(b'{"password":"one","user":"ann"}\n{"msg":"password=two","user":"bob"}\n')
         stored = oklog.until(lambda: b"bob" in (found := node.query("-q", "user").stdout) and found, "both lines")
         self.assertEqual(stored, b'{"password":"***","user":"ann"}\n{"msg":"password=***","user":"bob"}\n')
+        harmless = b'Failed password for root\npassword="" ok=1\n'
+        node.forward(harmless + b"{'password': 'three', 'last': 1}\n")
+        stored = oklog.until(lambda: b"last" in (found := node.query("-not", "user").stdout) and found, "the other lines")
+        self.assertIn(harmless + b"{'password': *** 'last': 1}\n", stored)
 
 
 if __name__ == "__main__":
