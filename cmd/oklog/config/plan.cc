@@ -34,6 +34,13 @@ bool removes_or_redefines_format(const config_change& change) {
   return !before || !after || (*before)->definition() != (*after)->definition();
 }
 
+void warn_of_calc_condition(const config_change& change, const std::string& condition) {
+  for (const query_warning& w : query_warnings({{"where", condition}})) {
+    (void)say("config", "warning: " + change.typed->mistake(invalid_key("calc", w.text)),
+              exit_done);
+  }
+}
+
 class config_planner {
  public:
   config_planner(const config_cluster& cluster, const config_options& o, const config_files& files)
@@ -189,12 +196,14 @@ class config_planner {
         }
       }
     }
-    const bool in_time = cluster_.by.environment().clock.boot() < probing_end_;
-    if (!changes || question.empty() || !in_time) co_return;
     standing::calc_limit calc;
     calc.function = text_in(document, "calc");
+    const std::string counted = calc.condition();
+    if (!counted.empty()) warn_of_calc_condition(change, counted);
+    const bool in_time = cluster_.by.environment().clock.boot() < probing_end_;
+    if (!changes || question.empty() || !in_time) co_return;
     const std::string warning =
-        co_await warning_from_lines(cluster_.by, cluster_.node, question, calc.condition());
+        co_await warning_from_lines(cluster_.by, cluster_.node, question, counted);
     if (!warning.empty()) (void)say("config", change.title() + ": " + warning, exit_done);
   }
 

@@ -450,8 +450,9 @@ std::string state_text(const api::standing_status& s) {
   return s.state == "running" ? "quiet" : s.state;
 }
 
-// Returns a note about failed notifications, unless there are none or state_text() mentions them.
-std::string delivery_note(const api::standing_status& s) {
+// Returns a note about failed notifications or another problem that state_text() does not mention.
+std::string alert_problem_note(const api::standing_status& s) {
+  if (s.state == "running" && !s.error.empty()) return "has a problem (see `oklog alert show`)";
   if (s.state == "retrying") return "cannot send notifications (see `oklog alert show`)";
   const bool mentioned = state_text(s).starts_with("quiet");
   return s.state == "undelivered" && !mentioned ? "a notification was given up" : "";
@@ -478,7 +479,7 @@ env::awaitable<int> list_alerts(http::client by, std::string node, bool as_json)
          rule ? rule->condition() + restrictions_text(*rule) : printable(rule.error().what),
          rule ? question_text(*rule) : ""});
     if (s == nullptr) continue;
-    std::string notes = delivery_note(*s);
+    std::string notes = alert_problem_note(*s);
     const auto reasons = rule ? alert_notes(by.environment(), *rule, *s) : mutes_and_pause(*s);
     for (const std::string& one : reasons) notes += (notes.empty() ? "" : "; ") + one;
     if (!notes.empty()) rows.back().push_back(notes);

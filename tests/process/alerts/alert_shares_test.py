@@ -57,13 +57,22 @@ class SharesAndHours(AlertCase):
             return [line for line in (added + planned.stderr.decode()).splitlines() if "warning" in line]
 
         for calc, correction in (("percent(duration>500)", "duration>500ms"), ("percent(stauts>=500)", "status>=500"),
-                                 ("count(stauts>=500)", "status>=500")):
+                                 ("count(stauts>=500)", "status>=500"), ("percent(status=>500)", "use >=")):
             with self.subTest(calc):
                 self.assertEqual([correction in line for line in warnings(calc)], [True, True])
         self.assertEqual(["this query" in line for line in warnings("percent(status>=500)", "shpo")], [True, True])
         for calc in ("percent(status>=500)", "percent(duration>5s)", "percent(status=500)", "p95(status)"):
             with self.subTest(calc):
                 self.assertEqual(warnings(calc), [])
+
+    def test_the_list_marks_a_quiet_rule_whose_field_is_missing(self) -> None:
+        node = self.node(*oklog.QUICK).start()
+        node.forward(b"took=2s\n")
+        for name, field in (("right", "took"), ("wrong", "tok")):
+            self.alert(node, "add", name, "-calc", f"p95({field})", "-above", "5s", "-over", "2m", "-delay", "0s")
+        oklog.until(lambda: "has the fields required" in self.alert(node, "show", "wrong")[0], "the rule to be evaluated")
+        rows = self.alert(node, "list")[0].splitlines()
+        self.assertEqual([row.split()[0] for row in rows if "has a problem" in row], ["wrong"])
 
     def test_rule_files_set_export_and_remove_the_settings(self) -> None:
         node = self.node(*oklog.QUICK).start()
