@@ -165,13 +165,13 @@ env::awaitable<result<>> command_caller::renew() {
     }
     const bool cancelled = co_await env::is_cancelled();
     if (cancelled) co_return fail(errc::cancelled, "the request was cancelled");
-    renewal_failure_ = renewed.error();
-    next_renewal_ = env_.clock.boot() + renewal_retry_pause;
     // Another command may have saved a newer token, which works until it expires.
     secrets saved;
     const auto read_saved = [this, &saved] { return load_login(saved); };
     const result<> loaded = co_await env::offload(env_.loop, read_saved);
     if (loaded && saved.login) known_.login = std::move(saved.login);
+    renewal_failure_ = renewed.error();
+    next_renewal_ = env_.clock.boot() + renewal_retry_pause;
   }
   // If the sign-in has ended, the request is sent without it, because the node may not need one.
   const bool has_expired = is_signed_in() && known_.login->has_expired(env_.clock.now());
