@@ -290,9 +290,8 @@ class config_planner {
       if (std::ranges::any_of(plan_.changes, changes_rule)) continue;
       const std::vector<std::string> saved = texts_in(rule, "formats");
       for (config_change& change : plan_.changes) {
-        if (!removes_or_redefines_format(change) ||
-            std::ranges::count(saved, change.after.name) == 0)
-          continue;
+        const bool is_used = std::ranges::count(saved, change.after.name) > 0;
+        if (!is_used || !removes_or_redefines_format(change)) continue;
         change.objections.push_back("the drop rule " + printable(name) +
                                     " uses it, and may drop more or fewer lines afterwards");
       }
