@@ -77,8 +77,8 @@ std::string first_label(const texts& fields, std::string_view name,
                         const reading_options& options = {}) {
   written_journal journal;
   journal.write(fields);
-  const std::string* const value =
-      read_journal(journal, options).at(0).record.from->labels->find(name);
+  const std::vector<journal_event> events = read_journal(journal, options);
+  const std::string* const value = events.at(0).record.from->labels->find(name);
   return value != nullptr ? *value : "";
 }
 
