@@ -211,7 +211,7 @@ env::awaitable<result<>> warn_of_broken_jobs(http::client client, std::string st
 std::vector<std::string> redefined_formats(const stored_formats& stored, const format_set& added) {
   std::vector<std::string> names;
   for (const api::named_edition& one : stored) {
-    const format_ptr after = added.find(one.name);
+    const format_ptr& after = added.find(one.name);
     if (!after) continue;
     const result<format_ptr> before = formats::parse_format_document(one.is.text);
     if (!before || (*before)->definition() != after->definition()) names.push_back(one.name);
