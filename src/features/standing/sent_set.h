@@ -2,8 +2,10 @@
 // rather than a cursor, because late lines are normal and a cursor would skip them. Sets from
 // different nodes merge by union. A run of consecutive IDs in a stream takes only a few bytes.
 //
-// The set is exact, so has() is true for added IDs and for no other ID that oklog's ingesters or
-// senders can generate. This class does no I/O and is not thread-safe.
+// has() is true for added IDs and for no other ID that oklog's ingesters or senders can generate,
+// with one exception. If a stream reuses its sequence numbers within an hour, as a recreated Kafka
+// topic does, and its IDs are added out of order, one range can cover both uses of a number.
+// This class does no I/O and is not thread-safe.
 #pragma once
 
 #include <array>
