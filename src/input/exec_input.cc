@@ -18,6 +18,8 @@ class exec_input final : public input {
       if (stopped || finishing_) co_return result<>{};
       note_end(ended);
       co_await env_.loop.sleep(how_.every);
+      const bool stopped_while_waiting = co_await env::is_cancelled();
+      if (stopped_while_waiting) co_return result<>{};
     }
   }
 

@@ -22,7 +22,8 @@ env::awaitable<void> run_machine(input* in, memory_sink* to) {
 class machine_at_work {
  public:
   machine_at_work() : host(world.add_host("a")), tasks_(host.env().loop) {}
-  ~machine_at_work() {
+  ~machine_at_work() { stop(); }
+  void stop() {
     tasks_.stop();
     world.run(tasks_.join());
   }
@@ -208,6 +209,8 @@ TEST_CASE("exec: a command is run again after it exits, and any failure is repor
   m.world.run_for(60s);
   CHECK(runs == 3);
   CHECK(m.is->status().front().error.empty());
+  m.stop();
+  CHECK(runs == 3);  // Stopping the input between two runs does not start the command again.
 }
 
 result<> by_fleet(const std::string& text, const std::vector<std::string>& words) {
