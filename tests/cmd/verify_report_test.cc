@@ -99,6 +99,25 @@ TEST_CASE("verify: what is written to now is counted apart, and is no difference
   CHECK(r.changing == 1);
 }
 
+TEST_CASE("verify: a repeated comparison reports only the partitions that failed before", "[cmd]") {
+  verify_input in = two_equal();
+  std::vector<catalogue_partition>& held = in.stores[0].held->partitions;
+  held[0] = copy(10, 6, 9);
+  held.push_back(copy(12, 1, 3));
+  held.push_back(copy(13, 1, 4, false));
+  in.suspects = failed_partitions(compare(in));
+  CHECK(in.suspects == std::set<partition>{{10, 0}, {12, 0}, {13, 0}});
+
+  held[1] = copy(11, 7, 8);
+  held.push_back(copy(14, 1, 5));
+  held.push_back(copy(15, 1, 6, false));
+  const verify_report again = compare(in);
+  CHECK(in.suspects == failed_partitions(again));
+  CHECK(exit_code(again) == 1);
+  CHECK(again.changing == 4);
+  CHECK(again.compared == 1);
+}
+
 TEST_CASE("verify: what a disk would not give is named", "[cmd]") {
   verify_input in = two_equal();
   REQUIRE(in.stores[0].said.end);

@@ -1,6 +1,8 @@
 // oklog verify: every store reads all that it holds, and what they hold is compared. Exit codes: 0
 // sound; 1 damage, differences or missing copies; 2 error; 3 not everybody answered.
 #include <algorithm>
+#include <chrono>
+#include <set>
 
 #include "cmd/oklog/ask_cluster.h"
 #include "cmd/oklog/choose_store.h"
@@ -17,6 +19,10 @@
 
 namespace oklog::cmd {
 namespace {
+
+constexpr duration recheck_interval = std::chrono::milliseconds(500);
+constexpr duration recheck_without_progress_max = std::chrono::seconds(10);
+constexpr duration recheck_max = std::chrono::minutes(1);
 
 struct verify_options {
   std::string store = "localhost:7650";
@@ -53,11 +59,37 @@ env::awaitable<void> verify_one(env::environment env, verified_store& s, std::ui
 // All at one time, or what is new would be with some and not yet with others.
 env::awaitable<void> list_one(env::environment env, verified_store& s) {
   api::catalogue_client client(env);
-  auto held = co_await client.ask(s.api, s.name, nullptr);
+  const store_catalogue* known = s.held ? &*s.held : nullptr;
+  auto held = co_await client.ask(s.api, s.name, known);
   if (held) {
     s.held = std::move(*held);
   } else if (s.failure.empty()) {
     s.failure = printable(held.error().what);
+  }
+}
+
+// A new segment is on one store before it is on the others, so a single comparison can fail on a
+// healthy cluster. A partition is therefore reported only if it keeps failing.
+env::awaitable<verify_report> compare_replicas(env::environment env, verify_input& in) {
+  const boot_time start = env.clock.boot();
+  boot_time last_progress = start;
+  while (true) {
+    std::vector<env::awaitable<void>> listed;
+    for (verified_store& s : in.stores) {
+      if (!in.suspects || s.held) listed.push_back(list_one(env, s));
+    }
+    co_await env::all(env.loop, std::move(listed));
+    verify_report report = compare(in);
+    std::set<partition> failed = failed_partitions(report);
+    const boot_time now = env.clock.boot();
+    if (in.suspects != failed) last_progress = now;
+    if (failed.empty() || now - last_progress >= recheck_without_progress_max ||
+        now - start >= recheck_max) {
+      co_return report;
+    }
+    show_progress("waiting for replicas (partitions left: " + std::to_string(failed.size()) + ")");
+    in.suspects = std::move(failed);
+    co_await env.loop.sleep(recheck_interval);
   }
 }
 
@@ -110,10 +142,7 @@ env::awaitable<int> verify(env::environment env, const verify_options& o, std::s
   if (!in.stores.empty() && std::ranges::all_of(in.stores, &verified_store::denied)) {
     co_return say("verify", in.stores.front().failure, exit_error);
   }
-  std::vector<env::awaitable<void>> listed;
-  for (verified_store& s : in.stores) listed.push_back(list_one(env, s));
-  co_await env::all(env.loop, std::move(listed));
-  const verify_report r = compare(in);
+  const verify_report r = co_await compare_replicas(env, in);
   (void)write_out(o.json ? report_json(in, r).dump(2) + "\n" : report_text(in, r));
   co_return exit_code(r);
 }

@@ -56,6 +56,10 @@ class comparison {
     });
   }
 
+  bool may_report(const partition& where) const {
+    return !in_.suspects || in_.suspects->contains(where);
+  }
+
   void look_at(const partition& where, const std::vector<holder>& holders) {
     ++report_.partitions;
     if (!comparable(holders)) {
@@ -67,10 +71,11 @@ class comparison {
     });
     if (!at_rest) {
       ++report_.changing;
-      if (holders.size() < in_.factor) report_.under_replicated.push_back(describe(where, holders));
+      if (holders.size() < in_.factor && may_report(where)) {
+        report_.under_replicated.push_back(describe(where, holders));
+      }
       return;
     }
-    if (holders.size() > 1) ++report_.compared;
     const set_digest* best = nullptr;
     for (const holder& h : holders) {
       if (best == nullptr || h.held->digest.count > best->count) best = &h.held->digest;
@@ -79,6 +84,11 @@ class comparison {
     for (const holder& h : holders) whole += !h.held->damaged && h.held->digest == *best ? 1 : 0;
     const bool same = std::all_of(holders.begin(), holders.end(),
                                   [&](const holder& h) { return h.held->digest == *best; });
+    if (whole < in_.factor && !may_report(where)) {
+      ++report_.changing;
+      return;
+    }
+    if (holders.size() > 1) ++report_.compared;
     if (whole >= in_.factor) {
       report_.surplus += same ? 0 : holders.size() - whole;
     } else if (same) {
@@ -187,6 +197,13 @@ std::string verdict(const verify_input& in, const verify_report& r) {
 
 verify_report compare(const verify_input& in) {
   return comparison(in).run();
+}
+
+std::set<partition> failed_partitions(const verify_report& r) {
+  std::set<partition> failed;
+  for (const copy_difference& d : r.differing) failed.insert(d.where);
+  for (const copy_difference& d : r.under_replicated) failed.insert(d.where);
+  return failed;
 }
 
 int exit_code(const verify_report& r) {

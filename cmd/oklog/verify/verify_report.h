@@ -8,6 +8,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,9 @@ struct verify_input {
   std::optional<verified_store> bucket;
   bool bucket_read = false;                       // every object, and not only its listing
   std::map<std::string, std::string> node_names;  // by id
+  // If this is a repeated comparison, these partitions have failed all the earlier ones. Any other
+  // partition that fails now has changed since then, and is counted as changing.
+  std::optional<std::set<partition>> suspects;
 };
 
 struct copy_difference {
@@ -60,6 +64,8 @@ struct verify_report {
 };
 
 verify_report compare(const verify_input& in);
+// Returns the partitions whose replicas differ or are too few.
+std::set<partition> failed_partitions(const verify_report& r);
 
 // 0 sound, 1 damage, differences or missing copies, 3 nothing is wrong as far as is known, but not
 // everybody answered.
