@@ -117,6 +117,29 @@ async function isFolded(w: Watched): Promise<void> {
   assert.equal(await heightOf(w, "#changes"), 32);
 }
 
+for (const count of [3, 140]) {
+  test(`changes: a report without findings does not move a list of ${count} lines under the pointer`, async () => {
+    const gate = new EventEmitter();
+    const answer = once(gate, "answer");
+    mock.holds(...numbered.slice(-count));
+    mock.changes = async (_p, res) => {
+      await answer;
+      json(res, quiet);
+    };
+    const w = await Watched.open(browser, home);
+    await w.text("#count", new RegExp(`^${count} lines$`));
+    await w.text("#changes", /counting/);
+    const line = w.page.getByText("job 138");
+    await line.hover();
+    const [place, height] = [await line.boundingBox(), await heightOf(w, "#list")];
+    gate.emit("answer");
+    await w.text("#changes", /Nothing stands out/);
+    assert.deepEqual(await line.boundingBox(), place);
+    assert.equal(await heightOf(w, "#list"), height + (count > 3 ? 110 : 0), "only a full list can grow without moving");
+    await w.close();
+  });
+}
+
 test("changes: a search or a click on a card collapses the cards to one row, which can be clicked and expanded", async () => {
   const w = await openWith({ ...five, coverage: "partial" });
   const expanded = await heightOf(w, "#changes");

@@ -21,7 +21,9 @@ const queries = () => mock.asked.filter((a) => a.path === "/store/query").length
 
 // Drags the mouse over `text` in the first row.
 async function select(w: Watched, text: string): Promise<void> {
-  const box = await w.page.locator(".row .line").first().evaluate((line, wanted) => {
+  const first = w.page.locator(".row .line").first();
+  await first.hover(); // The lines stay in place only while the pointer is over them.
+  const box = await first.evaluate((line, wanted) => {
     const nodes = document.createTreeWalker(line, NodeFilter.SHOW_TEXT);
     while (nodes.nextNode() && !nodes.currentNode.textContent!.includes(wanted));
     const range = document.createRange();

@@ -15,7 +15,7 @@ import { Button } from "../controls.tsx";
 import { Spark } from "../spark.tsx";
 import { adoptStyles } from "../styles.ts";
 import { shortcoming } from "../tabs/shortcoming.tsx";
-import { fold, useFolding } from "./fold.ts";
+import { fold, useFolding, useReleasedSpace } from "./fold.ts";
 import { causeOf, eventText, figuresOf, partsOf, severityOf, slowElsewhere, timeOf, titleOf, verdictOf } from "./texts.ts";
 import styles from "./cards.css?inline";
 
@@ -40,6 +40,7 @@ export function Cards(): JSX.Element {
   const errorsMax = isFolded ? 1 : medium.value ? free : 3;
   const errors = newErrors.slice(0, inFull ? undefined : free && errorsMax);
   const all = findings.length + newErrors.length;
+  const isCalm = useReleasedSpace(answer !== undefined && all === 0);
   const more = all - cards.length - errors.length;
   const verdict = isBusy ? t("counting …") : verdictOf(answer, narrow.value && !inFull && all > 0);
   const show = (details: boolean, asRow: boolean) => {
@@ -47,7 +48,7 @@ export function Cards(): JSX.Element {
     fold(asRow);
   };
   return (
-    <div class={inFull ? "in-full" : answer && all === 0 ? "calm" : ""} aria-busy={isBusy}>
+    <div class={inFull ? "in-full" : isCalm ? "calm" : ""} aria-busy={isBusy}>
       <div class="verdict">
         <h2>{t("What changed?")}</h2>
         {/* A collapsed row has no space for the baseline, but it always shows that a result is partial. */}

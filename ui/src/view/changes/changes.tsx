@@ -1,4 +1,4 @@
-// Reserves space for the "What changed?" report from the first paint, so that loading it never shifts the lines.
+// Reserves space for the "What changed?" report from the first paint, so that its findings never shift the lines.
 
 import type { JSX } from "preact";
 import { useRef } from "preact/hooks";

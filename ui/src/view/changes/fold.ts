@@ -1,8 +1,9 @@
-// Collapses the cards to one row when the user scrolls the lines.
+// Gives the cards' space to the lines when the user scrolls them, or when there are no findings.
 
-import { useEffect, useLayoutEffect } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo } from "preact/hooks";
 import { folded } from "../../state/examined.ts";
 import { results } from "../../state/page.ts";
+import { narrow } from "../../state/settings.ts";
 
 // A click can scroll the list too, for example by opening a line. Such a scroll must not collapse the cards.
 let isClicking = false;
@@ -19,6 +20,20 @@ export function fold(yes: boolean): void {
   }
   isClicking = true;
   folded.value = yes;
+}
+
+// Returns true if the lines may take the space of a report without findings. They may not if that would move them under
+// the pointer, because the user may be about to click or select one.
+export function useReleasedSpace(isEmpty: boolean): boolean {
+  return useMemo(() => isEmpty && !wouldMoveUnderPointer(), [isEmpty]);
+}
+
+// A list that is scrolled to its end stays in place, because it grows by showing the lines above.
+function wouldMoveUnderPointer(): boolean {
+  const list = document.querySelector("#list:hover");
+  if (!list || narrow.peek()) return false; // On a phone, :hover only marks the last place that was touched.
+  const isAtEnd = list.scrollHeight - list.clientHeight - list.scrollTop < 1;
+  return !isAtEnd || list.scrollTop < document.getElementById("changes")!.offsetHeight;
 }
 
 export function useFolding(): void {
