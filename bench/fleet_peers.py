@@ -8,7 +8,7 @@ import sys
 import time
 
 from node_under_test import cpu_seconds, memory
-from rsyslog import free_port
+from ports import free_port
 
 CLIENTS = pathlib.Path(__file__).parent / "fleet_clients.py"
 NGINX = """

@@ -19,6 +19,7 @@ import report
 from api import Api
 from node_under_test import Node
 from pods_questions import LOKI, Facts, Question, bucket_for
+from ports import free_port
 
 # A store merges a finished partition once no file has been added to it for two minutes.
 MERGES_BEGIN_WITHIN = 130
@@ -57,8 +58,7 @@ def check_victoria_version(program: pathlib.Path) -> bool:
 
 class VictoriaNode(Node):
     def start(self) -> None:
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            self.at = {"api": f"127.0.0.1:{free.getsockname()[1]}"}
+        self.at = {"api": f"127.0.0.1:{free_port()}"}
         self.process = subprocess.Popen([self.oklog, "-httpListenAddr=" + self.at["api"], f"-storageDataPath={self.dir}/store",
                                          *self.flags], stdout=self.log, stderr=self.log)
         until(self.listens, "VictoriaLogs")
@@ -96,9 +96,9 @@ class Side:
     def new_node(self, program: pathlib.Path) -> Node:
         peers = [word for node in self.nodes for word in ("-peer", node.at["cluster"])]
         retain = ["-store.segment-retain", self.retention] if self.days else []
-        node = Node(program, "-store.segment-replication-factor", str(self.copies), *retain, *peers, *self.flags)
-        node.flags += tuple(word for port in ("api", "cluster") for word in ("-" + port, "tcp://" + node.at[port]))
-        return node
+        # A node keeps these addresses when it restarts, so that its peers can find it again.
+        addresses = [word for flag in ("-api", "-cluster") for word in (flag, f"tcp://127.0.0.1:{free_port()}")]
+        return Node(program, "-store.segment-replication-factor", str(self.copies), *addresses, *retain, *peers, *self.flags)
 
     def is_ready(self) -> bool:
         def sees_all(node: Node) -> bool:

@@ -2,12 +2,12 @@
 # mypy: allow-untyped-calls
 import pathlib
 import shutil
-import socket
 import subprocess
 import tempfile
 import time
 
 from node_under_test import cpu_seconds, memory
+from ports import free_port
 
 PROGRAM = "/usr/sbin/rsyslogd"
 
@@ -29,11 +29,6 @@ template(name="line" type="string" string="%msg%\\n")
 ruleset(name="in") {{ action(type="omfile" file="{dir}/received" template="line" sync="on") }}
 input(type="imrelp" port="{port}" ruleset="in")
 """
-
-
-def free_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as s:
-        return int(s.getsockname()[1])
 
 
 class Rsyslog:

@@ -1,4 +1,5 @@
 """Runs `scripts/bench real` on a few generated lines, to check that it still works. The timings mean nothing."""
+import contextlib
 import gzip
 import json
 import os
@@ -11,6 +12,7 @@ import unittest
 
 BENCH = pathlib.Path(__file__).resolve().parents[3] / "bench"
 sys.path.insert(0, str(BENCH))
+import pods_sides  # noqa: E402
 import real_logs  # noqa: E402
 import real_queries  # noqa: E402
 
@@ -98,6 +100,14 @@ class RealBenchmark(unittest.TestCase):
             for query in (query for query in queries if query.fact != "last"):
                 is_right = query.is_right(json.dumps(results[query.fact]).encode(), facts[query.fact])
                 self.assertEqual(is_right, not missing, query.title)
+
+    def test_a_node_restarts_on_ports_that_the_kernel_cannot_give_to_another_process(self):
+        with contextlib.ExitStack() as stack:
+            node = pods_sides.Side(stack, pathlib.Path(os.environ["OKLOG_BIN"])).nodes[0]
+            addresses = [node.address("api"), node.address("cluster")]
+            node.restart()
+            self.assertEqual([node.address("api"), node.address("cluster")], addresses)
+        self.assertLess(max(port for _, port in addresses), 32768, "Linux assigns ports from 32768 upwards by default")
 
     def test_unusable_input_is_refused_with_a_reason(self):
         self.write("empty.log", b"\n")
