@@ -1,12 +1,14 @@
 // oklog forget: a member will not come back. Its copies are made anew at once, or what only it held
 // is given up. Exit codes: 0 done, 1 refused, 2 error.
 #include <algorithm>
+#include <chrono>
 
 #include "cmd/oklog/ask_cluster.h"
 #include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/members/member_name.h"
 #include "cmd/oklog/printer.h"
+#include "cmd/oklog/progress.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/api/status_api.h"
 #include "oklog/base/ulid.h"
@@ -15,6 +17,9 @@
 
 namespace oklog::cmd {
 namespace {
+
+constexpr duration suspect_poll_interval = std::chrono::milliseconds(200);
+constexpr duration suspect_wait_max = std::chrono::seconds(30);
 
 int say_failure(const error& why) {
   return say("forget", why.what, why.code == errc::invalid ? exit_failed : exit_error);
@@ -31,6 +36,32 @@ std::string url_on_store(const std::string& base, const std::vector<seen_member>
   const auto store = std::ranges::find_if(members, is_running_store);
   const bool use_base = self == members.end() || self->has_store() || store == members.end();
   return use_base ? base + target : store->url(target);
+}
+
+// A node that has just crashed is a suspect for a few seconds, during which it cannot be removed.
+// Each node ends its suspicion separately, so this waits for the node at `base` to do so, and
+// returns that node's list of members.
+env::awaitable<result<std::vector<seen_member>>> wait_while_suspect(env::environment env,
+                                                                    std::string base,
+                                                                    std::string text) {
+  const boot_time deadline = env.clock.boot() + suspect_wait_max;
+  while (true) {
+    CO_TRY_LET(std::vector<seen_member> members, co_await ask_members(env, base));
+    const auto name = find_name(text, members);
+    const auto node = name ? std::ranges::find(members, *name, &seen_member::name) : members.end();
+    const bool is_suspect = node != members.end() && node->state == "suspect";
+    if (!is_suspect || env.clock.boot() >= deadline) co_return members;
+    show_progress("waiting for the cluster to decide whether the node is down");
+    co_await env.loop.sleep(suspect_poll_interval);
+  }
+}
+
+// Tells the store at `base` to forget the node with this ID.
+env::awaitable<result<>> tell_store(env::environment env, std::string base, std::string id,
+                                    bool accept_loss) {
+  (void)co_await wait_while_suspect(env, base, id);  // If this fails, the request will say why.
+  std::string url = base + (accept_loss ? "/-/forget?accept-loss&name=" : "/-/forget?name=") + id;
+  co_return co_await tell(env, std::move(url));
 }
 
 // What the cluster knows about the lines of a node that is not running.
@@ -101,13 +132,13 @@ std::string outcome_text(const std::optional<loss_risk>& risk, const std::string
 }
 
 env::awaitable<int> give_up(env::environment env, std::string base, std::string text) {
-  const auto members = co_await ask_members(env, base);
+  const auto members = co_await wait_while_suspect(env, base, text);
   if (!members) co_return say_failure(members.error());
   // A whole id may be of one whom members have forgotten, and stores have not.
   const auto name = find_name(text, *members);
   if (!name) co_return say("forget", name.error().what, exit_code_of(name.error()));
-  std::string url = url_on_store(base, *members, "/-/forget?accept-loss&name=" + *name);
-  const auto done = co_await tell(env, std::move(url));
+  std::string store = url_on_store(base, *members, "");
+  const auto done = co_await tell_store(env, std::move(store), *name, true);
   if (!done) co_return say_failure(done.error());
   (void)write_out(
       "Lines that only this node had are declared lost, so query results no longer report the node "
@@ -118,7 +149,7 @@ env::awaitable<int> give_up(env::environment env, std::string base, std::string 
 // Each store judges for itself who is gone, so all are told.
 env::awaitable<int> replace_copies(env::environment env, std::string base, std::string text,
                                    std::string command) {
-  const auto members = co_await ask_members(env, base);
+  const auto members = co_await wait_while_suspect(env, base, text);
   if (!members) co_return say_failure(members.error());
   const auto name = find_name(text, *members);
   if (!name) co_return say("forget", name.error().what, exit_code_of(name.error()));
@@ -137,7 +168,7 @@ env::awaitable<int> replace_copies(env::environment env, std::string base, std::
   }
   for (const seen_member& m : *members) {
     if (!has_store || !is_running_store(m)) continue;
-    const auto done = co_await tell(env, m.url("/-/forget?name=" + *name));
+    const auto done = co_await tell_store(env, m.url(""), *name, false);
     if (!done) co_return say_failure(with_context("store " + m.name, done.error()));
   }
   std::string status_url = url_on_store(base, *members, "/-/status");

@@ -98,9 +98,19 @@ class Advice(ClusterCase):
         first, _, crashed = self.cluster("ingeststore", "ingeststore", "ingeststore")
         crashed.kill()
         [problem] = self.wait_for_problems(first, "member_dead", among="member_")
-        self.assertEqual(self.command(first, *self.command_in(problem))[0], 0)
+        code, output = self.command(first, *self.command_in(problem))
+        self.assertEqual(code, 0, output)
         self.wait_for_problems(first)
         self.assertEqual(first.lines(), b"tea\n")
+
+    def test_forget_waits_until_a_suspected_node_is_declared_dead(self):
+        first, _, *crashing = self.cluster(*["ingeststore"] * 4)
+        for node, words in zip(crashing, (["-accept-loss", "n3"], ["n4"])):
+            alive = self.states(first).count("alive")
+            node.kill()
+            oklog.until(lambda: self.states(first).count("alive") < alive, "the node to be suspected")
+            code, output = self.command(first, "forget", *words)
+            self.assertEqual(code, 0, output)
 
     def test_forget_suffices_after_a_clean_stop_and_prints_a_working_command_after_a_crash(self):
         first, second, stopped, crashed, ingester = self.cluster(*["ingeststore"] * 4, "ingest")
