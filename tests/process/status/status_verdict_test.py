@@ -69,11 +69,16 @@ class Verdict(ClusterCase):
         """Stores one line in each of PARTITIONS past hours, and waits until all replicas exist."""
         times = (time.strftime("%FT%TZ", time.gmtime(time.time() - 3600 * (ago + 2))) for ago in range(PARTITIONS))
         self.http(node, "/ingest/lines", "".join(json.dumps({"time": t}) + "\n" for t in times).encode())
+        counts = []
 
         def stored():
             nodes = json.loads(self.command(node, "status", "-json").stdout)["nodes"]
-            return sum(n["store"]["records"] for n in nodes) == replicas * PARTITIONS
-        oklog.until(stored, "the lines to be stored")
+            counts[:] = [n["store"]["records"] for n in nodes]
+            return sum(counts) == replicas * PARTITIONS
+        try:
+            oklog.until(stored, "the lines to be stored")
+        except AssertionError as error:
+            raise AssertionError(f"{error}: the stores have {counts} records, not {replicas * PARTITIONS} in all") from None
 
     def cluster(self, *members):
         """Starts a node for each tuple of name, command and flags."""
