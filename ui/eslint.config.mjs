@@ -44,6 +44,10 @@ export default defineConfig(
           selector: "ObjectExpression > SpreadElement > ObjectExpression",
           message: "Write these members directly: TypeScript does not report unknown ones in a spread.",
         },
+        {
+          selector: "CallExpression[callee.name='useEffect'] CallExpression[callee.property.name='focus']",
+          message: "Move the focus in useLayoutEffect. useEffect runs after the paint, when the user may already be typing elsewhere.",
+        },
       ],
     },
   },

@@ -163,6 +163,33 @@ test("standing: a user of single sign-on is told that their groups lack the perm
   await w.close(/status of 40[13]/);
 });
 
+test("standing: the form takes the focus as it appears, and does not take it back from the user", async () => {
+  mock.holds(...sample);
+  const w = await Watched.open(browser, home + "?q=declined");
+  await w.text("#count", /^1 line$/);
+  // The first time, the dialog opens before the form's code has loaded. The second time, they appear together.
+  for (const opening of ["first", "second"]) {
+    await w.page.evaluate(() => {
+      new MutationObserver((_, observer) => {
+        const field = document.getElementById("standing-to");
+        if (!field) return;
+        observer.disconnect();
+        field.dataset.focusedBefore = document.activeElement?.id;
+        field.focus();
+      }).observe(document.body, { childList: true, subtree: true });
+    });
+    await w.page.getByLabel("Download all matching lines").click();
+    await w.page.getByRole("button", { name: "Send to an output" }).click();
+    await w.text("dialog h3", /^Send to an output$/);
+    await w.page.keyboard.type("file:/out");
+    const destination = w.page.getByLabel("To", { exact: true });
+    assert.equal(await destination.inputValue(), "file:/out", opening);
+    assert.equal(await destination.getAttribute("data-focused-before"), "standing-name", opening);
+    await w.page.getByRole("button", { name: "Cancel" }).click();
+  }
+  await w.close();
+});
+
 test("standing: conflicting edits to a rule show both versions, and removing an output requires confirmation", async () => {
   mock.holds(...sample);
   const w = await Watched.open(browser, home + "?q=declined");

@@ -1,7 +1,7 @@
 // Renders the form for editing an input. The form's fields are defined in fleet/typed.ts.
 
 import type { JSX } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Document } from "../../fleet/document.ts";
 import { documentOf, fieldOf, fieldsFor, Mistake, typedOf, type FormField, type Source, type Typed } from "../../fleet/typed.ts";
 import type { Proposed } from "../../node/reach.ts";
@@ -41,7 +41,7 @@ export function InputForm({ draft }: { draft: InputDraft }): JSX.Element {
   const refusal = draft.refused ?? { text: "" };
   const editing: Editing = { typed, edit, wrong: fieldOf(refusal.values?.key ?? refusal.values?.member), why: refusal };
   const self = useRef<HTMLFormElement>(null);
-  useEffect(() => {
+  useLayoutEffect(() => {
     const first = self.current!.querySelector<HTMLElement>("[aria-invalid=true]") ?? self.current!.querySelector<HTMLElement>("input, textarea");
     first!.focus();
   }, []);

@@ -1,7 +1,7 @@
 // The agents panel shows a table of machines, tags or inputs, a detail view, the input form, or a proposed change.
 
 import type { JSX } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { said } from "../../node/said.ts";
 import { fleet, fleetTrouble, inputs, watchAgents } from "../../state/agents.ts";
 import { agentsPlace, openedMachine, shownState, views, type View } from "../../state/agents_place.ts";
@@ -26,7 +26,7 @@ export function AgentsPanel(): JSX.Element {
   const here = agentsPlace.value;
   const self = useRef<HTMLDivElement>(null);
   // Move the focus into the new view, because the focused element was removed with the previous view.
-  useEffect(() => {
+  useLayoutEffect(() => {
     self.current?.querySelector<HTMLElement>("h3[tabindex], .agents-table")?.focus();
   }, [here, fleet.value !== undefined]);
   const guest = useGuest();

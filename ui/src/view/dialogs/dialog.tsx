@@ -1,7 +1,7 @@
 // A modal dialog that closes when the user clicks its close button, presses Esc, or clicks outside it.
 
 import type { ComponentChildren, JSX } from "preact";
-import { useLayoutEffect, useRef } from "preact/hooks";
+import { useCallback, useRef } from "preact/hooks";
 import { t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
 import "./dialog.css";
@@ -13,8 +13,12 @@ interface DialogProps {
 }
 
 export function Dialog({ title, onclose, children }: DialogProps): JSX.Element {
-  const self = useRef<HTMLDialogElement>(null);
-  useLayoutEffect(() => self.current!.showModal(), []);
+  const self = useRef<HTMLDialogElement | null>(null);
+  // Refs are set before any effect runs, so the dialog is already open when its content moves the focus.
+  const open = useCallback((dialog: HTMLDialogElement | null) => {
+    self.current = dialog;
+    dialog?.showModal();
+  }, []);
   // The browser fires the "close" event later, when the user may already have opened another dialog. We therefore
   // call `onclose` immediately, and ignore the event if this dialog has been removed by then.
   const close = () => {
@@ -24,7 +28,7 @@ export function Dialog({ title, onclose, children }: DialogProps): JSX.Element {
   };
   return (
     <dialog
-      ref={self}
+      ref={open}
       aria-label={title}
       onCancel={(e) => e.target === self.current && close()}
       onClose={close}

@@ -1,7 +1,7 @@
 // Edits one topic's retention periods. The form previews the savings or cost before the change can be saved.
 
 import type { JSX } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { SaveResult } from "../../node/documents.ts";
 import { changeTo, type Change, type Keeping, type Plan } from "../../node/keep.ts";
 import { said } from "../../node/said.ts";
@@ -23,7 +23,7 @@ export function KeepForm({ first, keeping, close }: { first: Change; keeping: Ke
   const bind = (key: "disk" | "bucket") => ({ id: `keep-${key}`, value: shown[key] ?? "", set: (to: string) => setChange({ ...shown, [key]: to }) });
   const removable = change.disk !== undefined && keeping.topics.some((known) => known.topic === topic && known.rule);
   const heading = useRef<HTMLHeadingElement>(null);
-  useEffect(() => heading.current!.focus(), []);
+  useLayoutEffect(() => heading.current!.focus(), []);
   const save = async () => {
     const done = await changeKeeping(change, anyway);
     if (done.kind === "done") close();

@@ -1,7 +1,7 @@
 // Shows a menu below selected text, with actions to filter by it, exclude it, search all logs for it, or copy it.
 
 import type { JSX } from "preact";
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { listen } from "../../base/wait.ts";
 import { inverted, type Condition } from "../../search/condition.ts";
 import { findEverywhere } from "../../state/everywhere.ts";
@@ -75,7 +75,7 @@ export function SelectionMenu({ results, reading, original }: SelectionMenuProps
 // Re-renders the menu when the selection changes or moves. Pressing Escape clears the selection.
 function useRedrawing(): void {
   const [, setLast] = useState<Event>();
-  useEffect(() => {
+  useLayoutEffect(() => {
     const list = document.getElementById("list")!;
     const escaped = (e: Event) => {
       if ((e as KeyboardEvent).key !== "Escape") return;

@@ -1,7 +1,7 @@
 // Shows the sign-in prompt in place of the results, or above them if some lines are already loaded.
 
 import type { JSX } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { listen } from "../../base/wait.ts";
 import { missingAccess } from "../../node/ask.ts";
 import { sessionExpiry, sessionProblem } from "../../node/session.ts";
@@ -20,13 +20,14 @@ function SignInPrompt(): JSX.Element {
   const signOn = useSignOn(true);
   void results.value.version.value;
   const alone = results.value.lines.all.length === 0;
-  useEffect(() => {
+  useLayoutEffect(() => {
     const before = document.activeElement as HTMLElement | null;
     const types = before instanceof HTMLInputElement && before.value !== "";
     if (alone && !types) self.current!.querySelector<HTMLElement>("#token")!.focus();
-    return () => {
+    const restoreFocus = () => {
       if (!document.activeElement || document.activeElement === document.body) before?.focus();
     };
+    return () => queueMicrotask(restoreFocus); // The prompt is still in the document during the cleanup.
   }, []);
   useEffect(() => listen(document, "visibilitychange", () => void checkSignedInElsewhere()), []);
   return (

@@ -1,7 +1,7 @@
 // Renders an editable title that is saved when the user presses Enter or the field loses the focus.
 
 import type { JSX } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { titleChars } from "../../node/saved.ts";
 import { TextInput } from "../controls.tsx";
 
@@ -14,7 +14,7 @@ interface TitleFieldProps {
 
 export function TitleField({ name, title, placeholder, rename }: TitleFieldProps): JSX.Element {
   const [typed, setTyped] = useState(title);
-  useEffect(() => setTyped(title), [title]);
+  useLayoutEffect(() => setTyped(title), [title]);
   const changed = () => typed.trim() !== title && rename(typed.trim());
   return <TextInput aria-label={name} placeholder={placeholder} maxLength={titleChars} value={typed} set={setTyped} onChange={changed} />;
 }

@@ -1,7 +1,7 @@
 // The "Alerts and outputs" panel shows the list of alerts and managed outputs, the details of one, or a form.
 
 import type { JSX } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { place } from "../../state/place.ts";
 import { standing } from "../../state/standing.ts";
 import "../../words/panels_zh.ts"; // All panels share one bundle, so this import loads their translations too.
@@ -17,7 +17,7 @@ export function StandingPanel(): JSX.Element {
   const self = useRef<HTMLDivElement>(null);
   const before = useRef(here);
   // Move the focus into the new view, because the focused element was removed with the previous view.
-  useEffect(() => {
+  useLayoutEffect(() => {
     const first = { list: ".name", one: "h3", form: "input" }[here.at];
     if (here !== before.current || here.at === "form") self.current?.querySelector<HTMLElement>(first)?.focus();
     before.current = here;
