@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(oklog VERSION 0.7.0 LANGUAGES CXX)
+project(oklog VERSION 0.8.0 LANGUAGES CXX)
 
 option(OKLOG_UNIT_TESTS "build the unit and simulation tests, which need Catch2" OFF)
 # Only an optimised build runs the tests that are about time or load, and those of the page.

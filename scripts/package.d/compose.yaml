@@ -3,7 +3,7 @@
 name: oklog
 services:
   oklog:
-    image: ${OKLOG_IMAGE:-oklog:0.7.0}
+    image: ${OKLOG_IMAGE:-oklog:0.8.0}
     hostname: oklog
     command: [ingeststore, -drain-timeout=60s]
     # Anyone who can connect to these ports can read and erase logs. Read docs/access.md before you remove 127.0.0.1.

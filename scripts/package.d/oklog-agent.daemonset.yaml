@@ -75,7 +75,7 @@ spec:
       tolerations: [{"operator":"Exists"}]
       containers:
         - name: agent
-          image: oklog:0.7.0
+          image: oklog:0.8.0
           command:
             - oklog
             - forward
@@ -182,7 +182,7 @@ spec:
       securityContext: {"fsGroup":1000,"fsGroupChangePolicy":"OnRootMismatch","runAsGroup":1000,"runAsNonRoot":true,"runAsUser":1000}
       containers:
         - name: events
-          image: oklog:0.7.0
+          image: oklog:0.8.0
           command:
             - oklog
             - forward

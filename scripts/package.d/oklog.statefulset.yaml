@@ -83,7 +83,7 @@ spec:
                   matchLabels: {app: oklog}
       containers:
         - name: oklog
-          image: oklog:0.7.0
+          image: oklog:0.8.0
           args:
             - ingeststore
             - -peer=oklog-nodes.oklog.svc

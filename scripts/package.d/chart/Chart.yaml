@@ -1,5 +1,5 @@
 apiVersion: v2
 name: oklog
 description: Runs oklog nodes, and agents that send them the logs of all containers
-version: 0.7.0
-appVersion: 0.7.0
+version: 0.8.0
+appVersion: 0.8.0
