@@ -282,9 +282,10 @@ constexpr route_entry for_operators[] = {
     {get, "/-/hold", admin, stores, "",
      "Shows whether a restored cluster is on hold, what retention will delete when it is resumed, "
      "and where each output will continue."},
-    {post, "/-/hold/resume", admin, stores, "old-cluster-gone",
+    {post, "/-/hold/resume", admin, stores, "old-cluster-gone allow-erased-lines",
      "Ends the hold, as `oklog restore resume` does. With `old-cluster-gone=1`, the old cluster's "
-     "agents are accepted."},
+     "agents are accepted. With `allow-erased-lines=1`, the hold ends even if the old cluster's "
+     "erasures cannot be read from the bucket."},
     {post, "/-/erase/find", admin, stores, "dry-run",
      "Searches for the lines selected by the form in the request body, and reports what would be "
      "erased."},

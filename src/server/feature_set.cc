@@ -40,16 +40,17 @@ feature_set::feature_set(node_core core) : core_(std::move(core)) {
   add<config_feature>(core_);
   const drop_feature* drops = nullptr;
   if (core_.knows(cluster::drop_format)) drops = &add<drop_feature>(core_);
-  add<hold_feature>(core_, standing);
+  const hold_feature* const hold = &add<hold_feature>(core_, standing, bucket);
   if (has_store) add<loki_feature>(core_.common_time, core_.queries);
   if (has_store) add<changes_feature>(core_);
   const backup_feature* backups = nullptr;
   if (core_.knows(cluster::backup_format)) backups = &add<backup_feature>(core_);
   add<mcp_feature>(core_);
   if (core_.knows(cluster::teams_format)) add<signon_feature>(core_);
-  core_.queries.local.use_notes([drops, backups](const query& q) {
+  core_.queries.local.use_notes([drops, backups, hold](const query& q) {
     coverage_gaps notes;
     if (backups != nullptr) notes = gaps_of_kind(gap_kind::lost, backups->notes_for(q));
+    for (coverage_gap& note : hold->notes_for(q)) notes.push_back(std::move(note));
     if (drops == nullptr) return notes;
     for (coverage_gap& note : drop::notes_for(q, drops->rules())) notes.push_back(std::move(note));
     return notes;

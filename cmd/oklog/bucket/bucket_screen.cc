@@ -90,7 +90,9 @@ std::string adoption_text(const api::bucket_report& report, const ulid& old) {
     if (life.id != old || !life.to) continue;
     text += wrapped("You can now search that cluster's lines from " + bucket_time_text(life.from) +
                     " to " + bucket_time_text(life.to) + " (" + bytes_text(life.bytes) +
-                    (is_former ? ")." : "). Any lines that it had not uploaded are lost."));
+                    (is_former ? ")."
+                               : "). Any lines that it had not uploaded are missing, unless you "
+                                 "restored them from a backup."));
   }
   for (const std::string& store : report.untold) {
     text += wrapped(

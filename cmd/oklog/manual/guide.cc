@@ -412,7 +412,7 @@ constexpr command_guide command_guides[] = {
               "write ./resume.",
      .actions = "resume",
      .groups = {{"RESTORE", "store.path erasures allow-partial json"},
-                {"RESUME", "old-cluster-gone dry-run yes"}}},
+                {"RESUME", "old-cluster-gone allow-erased-lines dry-run yes"}}},
     {.verb = "cat",
      .examples = R"(
   oklog cat data | grep error                   # search all lines in a data directory

@@ -341,6 +341,7 @@ result<> directory_filler::write_identity() {
   record.cluster = outcome_.cluster = new_id();
   record.node = ulid{env_.random.next() >> 3, env_.random.next()};
   if (contents.complete_to != wall_time()) record.backup_to = contents.complete_to;
+  record.had_bucket = cluster::keeps_up(contents.in_use, cluster::bucket_format);
   TRY(restore_hold::put_on_hold(documents, record, contents.cluster, new_id()));
   TRY(bucket::delete_id_records(documents, new_id()));
   outcome_.gaps = gaps_after_restore(outcome_);

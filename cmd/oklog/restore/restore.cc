@@ -9,6 +9,7 @@
 #include "cmd/oklog/restore/resume.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/base/json.h"
+#include "oklog/cluster/abilities.h"
 #include "oklog/query/terminal.h"
 #include "oklog/store/store_log.h"
 
@@ -16,8 +17,9 @@ namespace oklog::cmd {
 namespace {
 
 constexpr std::array restoring_flags{"store.path", "erasures", "allow-partial"};
-constexpr std::array resuming_flags{"store", "token.file", "token.plain",     "tls.ca",
-                                    "yes",   "dry-run",    "old-cluster-gone"};
+constexpr std::array resuming_flags{
+    "store", "token.file", "token.plain",      "tls.ca",
+    "yes",   "dry-run",    "old-cluster-gone", "allow-erased-lines"};
 
 std::string restored_json(const restore_options& o, const restore_outcome& done) {
   const backup::manifest& contents = done.contents;
@@ -86,13 +88,17 @@ int restore_backup(const restore_options& o, bool as_json) {
     }
   }
   if (!o.erasures.empty()) return code;
-  return say(
-      "restore",
-      "warning: the backup does not include erasures made after " +
-          (done->rebuilt ? "its last run" : hour_text(done->contents.taken)) +
-          ", so any lines that were erased since then are visible again. To apply those erasures, "
-          "restore again and point -erasures at the `erasures` directory of an old node.",
-      code);
+  const char* const advice =
+      cluster::keeps_up(done->contents.in_use, cluster::bucket_format)
+          ? ". Start the node with the old cluster's -bucket flags, so that it reads those "
+            "erasures from the bucket."
+          : ", so any lines that were erased since then are visible again. To apply those "
+            "erasures, restore again and point -erasures at the `erasures` directory of an old "
+            "node.";
+  return say("restore",
+             "warning: the backup does not include erasures made after " +
+                 (done->rebuilt ? "its last run" : hour_text(done->contents.taken)) + advice,
+             code);
 }
 
 }  // namespace
@@ -119,6 +125,9 @@ int run_restore(const std::vector<std::string>& args) {
         "continue if files in the backup are damaged or missing");
   f.add("old-cluster-gone", resuming.old_cluster_gone,
         "confirm that the old cluster will not return, and accept its agents");
+  f.add("allow-erased-lines", resuming.allow_erased_lines,
+        "resume even if the old cluster's erasures cannot be read from the bucket, so that lines "
+        "that were erased after the backup may reappear and be sent to outputs");
   f.add("dry-run", resuming.dry_run, "only show what resuming would do");
   f.add("yes", resuming.yes, "resume without asking for confirmation");
   f.add_json(resuming.json);

@@ -62,8 +62,25 @@ std::string position_text(const restore_hold::output_position& o) {
   return text + "continues with new lines, because it has already sent all stored lines.";
 }
 
+std::string erasures_text(const restore_hold::resume_plan& plan) {
+  if (!plan.erasures_error.empty()) {
+    return "Erasures\n" +
+           wrapped("The old cluster's erasures cannot be read from the bucket: " +
+                       printable(plan.erasures_error) +
+                       ". Lines that were erased after the backup may be visible, and outputs may "
+                       "send them. Resuming therefore requires -allow-erased-lines.",
+                   "! ") +
+           "\n";
+  }
+  if (!plan.has_bucket || !plan.erasures) return "";
+  if (*plan.erasures == 0) return "Erasures\n  The old cluster has no erasures in the bucket.\n\n";
+  return "Erasures\n  This cluster has applied the old cluster's " + with_commas(*plan.erasures) +
+         (*plan.erasures == 1 ? " erasure" : " erasures") + " from the bucket.\n\n";
+}
+
 std::string resume_screen(const restore_hold::resume_plan& plan) {
-  std::string text = "This cluster was restored from a backup and is on hold.\n\nRetention\n";
+  std::string text = "This cluster was restored from a backup and is on hold.\n\n" +
+                     erasures_text(plan) + "Retention\n";
   bool deletes = false;
   for (const restore_hold::store_deletions& d : plan.retention) {
     text += wrapped(printable(deletions_text(d)), "  ");
@@ -147,13 +164,24 @@ env::awaitable<result<int>> preview_and_resume(env::environment env, resume_opti
   if (o.dry_run || (!was_held && !o.old_cluster_gone)) {
     if (o.json) (void)write_out(body);
     if (!o.json && was_held) (void)write_out("Nothing was changed, because this was a dry run.\n");
-    co_return plan.missing.empty() ? exit_done : exit_partial;
+    co_return plan.missing.empty() && plan.erasures_error.empty() ? exit_done : exit_partial;
+  }
+  if (!plan.erasures_error.empty() && !o.allow_erased_lines) {
+    co_return fail(errc::invalid,
+                   "nothing was changed, because the old cluster's erasures cannot be read from "
+                   "the bucket: " +
+                       printable(plan.erasures_error) +
+                       ".\nFix this and try again, or add -allow-erased-lines to resume anyway.");
   }
   if (!o.yes) {
     CO_TRY(co_await confirm_resuming(env.loop, o, was_held));
   }
   std::string url = o.store + "/-/hold/resume";
   if (o.old_cluster_gone) url += "?old-cluster-gone=1";
+  // Older nodes do not read erasures from the bucket, and would reject this parameter.
+  if (o.allow_erased_lines && (plan.erasures || !plan.erasures_error.empty())) {
+    url.append(o.old_cluster_gone ? "&" : "?").append("allow-erased-lines=1");
+  }
   CO_TRY(co_await ask_about_hold(env, api::post_request(url)));
   plan.on_hold = false;
   plan.old_cluster_gone = plan.old_cluster_gone || o.old_cluster_gone;

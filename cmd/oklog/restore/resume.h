@@ -10,6 +10,7 @@ namespace oklog::cmd {
 struct resume_options {
   std::string store = "localhost:7650";
   bool old_cluster_gone = false;
+  bool allow_erased_lines = false;
   bool dry_run = false;
   bool yes = false;
   bool json = false;

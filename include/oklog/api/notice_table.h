@@ -516,6 +516,9 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "this cluster was restored from a backup and is on hold. Retention, size limits, drop rules, "
      "alerts, managed outputs, fleet inputs and writes to the bucket are suspended. To end the "
      "hold, run `oklog restore resume`"},
+    {"old_erasures_unread",
+     "the old cluster's erasures cannot be read from the bucket, so lines that were erased after "
+     "the backup may be visible: {reason}. Fix this before you run `oklog restore resume`"},
     {"drop_rules_in_force", "these drop rules are in effect (see `oklog drop`): {names}"},
     {"drop_cap_reached",
      "the drop rule {name} has dropped lines in the last 5 minutes because they exceeded {rate}. "

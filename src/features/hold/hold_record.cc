@@ -12,6 +12,7 @@ constexpr json_struct record_json([](auto& f, auto& r) {
   f("old_cluster", r.old_cluster);
   f("old_agents_know", r.old_agents_know);
   f("old_gone", r.old_gone);
+  f.optional("had_bucket", r.had_bucket);
   f("backup_to", r.backup_to);
   f("resumed", r.resumed);
 });
@@ -41,7 +42,10 @@ result<record> put_on_hold(document::document_set& all, record next, const ulid&
     if (inherits_agents && before->old_agents_know != ulid{}) {
       next.old_agents_know = before->old_agents_know;
     }
-    if (before->paused) next.old_cluster = before->old_cluster;
+    if (before->paused) {
+      next.old_cluster = before->old_cluster;
+      next.had_bucket = before->had_bucket;
+    }
   }
   document::edition edition;
   if (const document::edition* const now = all.find(record_title())) edition.before = now->at;

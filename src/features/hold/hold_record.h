@@ -16,6 +16,7 @@ struct record {
   ulid old_cluster;       // The cluster whose data in the bucket can be adopted. May be 0.
   ulid old_agents_know;   // The cluster ID that the old cluster's agents expect. May be 0.
   bool old_gone = false;  // True if an admin has confirmed that the old cluster is gone.
+  bool had_bucket = false;  // True if the old cluster used a bucket. 0.7.0 did not record this.
   std::optional<wall_time> backup_to;  // The time up to which the backup was complete.
   std::optional<wall_time> resumed;
 };

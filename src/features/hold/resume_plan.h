@@ -38,6 +38,10 @@ struct resume_plan {
   std::optional<ulid> old_cluster;
   std::optional<wall_time> backup_to;
   bool has_bucket = false;
+  // The number of the old cluster's erasures in the bucket, all of which have been applied. During
+  // the hold, either this or the error is set, unless the node runs version 0.7.0 or older.
+  std::optional<std::uint64_t> erasures;
+  std::string erasures_error;
   std::vector<store_deletions> retention;
   std::vector<output_position> outputs;
   std::uint64_t alerts = 0;
@@ -69,6 +73,8 @@ inline constexpr json_struct plan_json([](auto& f, auto& p) {
   f("old_cluster", p.old_cluster);
   f("backup_to", p.backup_to);
   f("has_bucket", p.has_bucket);
+  f.optional("erasures", p.erasures);
+  f.optional("erasures_error", p.erasures_error);
   f("retention", p.retention, deletions_json);
   f("outputs", p.outputs, position_json);
   f("alerts", p.alerts);

@@ -72,6 +72,8 @@ struct cluster_hold {
   bool restored_here = false;  // The backup was restored into this node's directory.
   std::int64_t ended_ms = 0;   // This is 0 unless the cluster was resumed.
   ulid id_for_agents;          // If this is not 0, agents are given it instead of the cluster's id.
+  ulid old_cluster;            // The cluster that was backed up. This is 0 if it is unknown.
+  std::int64_t backup_ms = 0;  // The backup was complete up to this time. This is 0 if unknown.
 };
 
 class membership {

@@ -29,6 +29,7 @@ export interface Coverage {
   state: string; // full, degraded, partial; empty where the node did not say
   missing: string[];
   givenUp?: string[]; // by hand: what only these held is not here
+  recoverable?: boolean; // True if some of `givenUp` describes lines that still exist, such as an archive that was not adopted.
   dropRules?: string[]; // that bear on its range and topics, as sentences
   dropDurations?: Record<string, number>; // For each of these sentences whose rule has ended, how long it applied (ms).
   since?: number; // complete from here on (ms): older records are past their retention
@@ -98,6 +99,7 @@ export function readCoverage(j: unknown): Coverage {
     coverage.dropDurations = Object.fromEntries(durations.filter(([, ms]) => ms > 0));
   }
   if (givenUp.length > 0) coverage.givenUp = givenUp;
+  if (details.some((detail) => text(detail, 'kind') === 'unreadable')) coverage.recoverable = true;
   if (!Number.isNaN(since)) coverage.since = since;
   if (part(j, "cut_by_size") === true) coverage.cutBySize = true;
   if (text(j, "on_disks_since")) coverage.onDisksSince = time(j, "on_disks_since");

@@ -223,6 +223,7 @@ export const noticesZh: Record<string, string> = {
   keep_deletes_objects_soon: "自 {when} 起，主题 {topic} 的保留期限将从 {from} 改为 {to}，届时从存储桶永久删除 {n} 个对象；如需撤销，请运行 `{command}`",
   cluster_on_hold:
     "此集群从备份恢复，目前处于暂停状态。保留策略、容量限制、丢弃规则、告警、托管输出、采集项和对存储桶的写入均已暂停。要结束暂停，请运行 `oklog restore resume`",
+  old_erasures_unread: "无法从存储桶读取旧集群的擦除记录，因此备份之后被擦除的日志可能仍然可见：{reason}。请先解决此问题，再运行 `oklog restore resume`",
   drop_rules_in_force: "`oklog drop` 的这些规则正在丢弃日志：{names}",
   drop_cap_reached: "`oklog drop` 的规则 {name} 在最近 5 分钟内丢弃了超过 {rate} 的日志；`oklog labels` 可显示谁发送得最多",
   lines_dropped_by_rule: "丢弃规则 {subject} 丢弃了日志（{lines}）。要保留此类日志，请运行 `oklog drop remove {subject}`",

@@ -130,6 +130,7 @@ export const zh: Record<string, string> = {
   // Notices.
   "Lines older than {time} were deleted early, because a store reached its size limit.": "存储节点达到容量上限，{time} 之前的日志已被提前删除。",
   "Lines older than {time} have expired and been deleted.": "{time} 之前的日志已超过保留期限，被删除。",
+  "Some lines in this time range may be missing:": "此时间范围内的部分日志可能缺失：",
   "Some lines in this time range may be permanently lost:": "此时间范围内的部分日志可能已永久丢失：",
   "Partial result: some data could not be read, so lines may be missing.":
     "结果不完整：部分数据无法读取，可能缺少日志。",

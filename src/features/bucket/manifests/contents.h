@@ -28,6 +28,10 @@ struct wanted_hours {
   // Before this hour, the bucket also holds lines under a former ID that was not adopted. Those
   // lines have not expired, although this cluster has no objects for them.
   std::uint64_t unadopted_before = 0;
+  // If this cluster was restored from a backup, these are the cluster that was backed up and the
+  // time up to which the backup was complete. Otherwise, they are 0.
+  ulid backup_cluster = {};
+  std::int64_t backup_ms = 0;
 };
 
 struct found_objects {

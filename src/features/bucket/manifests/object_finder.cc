@@ -131,11 +131,18 @@ void object_finder::note_restores(const stored_cluster& cluster) {
     const auto newest = old == clusters_.end() ? std::nullopt : old->newest_window();
     if (!life.restored || !newest || what_.to <= *newest) continue;
     if (what_.from > static_cast<std::uint64_t>(unix_ms(life.adopted)) / window_ms) continue;
-    found_.covered.given_up.push_back(
-        {gap_kind::lost,
-         "the lines that cluster " + format(life.cluster) +
-             " had not uploaded are lost. Its last partition in the bucket ends at " +
-             format_rfc3339(start_of_window(*newest + 1))});
+    std::string text = "the lines that cluster " + format(life.cluster);
+    if (life.cluster == what_.backup_cluster && what_.backup_ms > 0) {
+      if (what_.to < static_cast<std::uint64_t>(what_.backup_ms) / window_ms) continue;
+      text += " received after its backup at " +
+              format_whole_seconds(from_unix_ms(what_.backup_ms)) +
+              " are missing, unless it had uploaded them";
+    } else {
+      text += " had not uploaded are missing, unless they were restored from a backup";
+    }
+    text += ". Its last partition in the bucket ends at " +
+            format_rfc3339(start_of_window(*newest + 1));
+    found_.covered.given_up.push_back({gap_kind::lost, std::move(text)});
   }
 }
 

@@ -165,6 +165,10 @@ void bucket_feature::add_status(api::node_status& s) const {
   if (impl_) impl_->add_status(s);
 }
 
+const bucket_context* bucket_feature::context() const {
+  return impl_ ? &impl_->context() : nullptr;
+}
+
 bucket::contents_ptr bucket_feature::contents() const {
   return impl_ ? impl_->context().index.current() : nullptr;
 }

@@ -9,6 +9,8 @@
 
 namespace oklog::node {
 
+struct bucket_context;
+
 class bucket_feature final : public feature {
  public:
   // With -bucket, queries read the bucket, and the store deletes only data that is already in the
@@ -24,6 +26,8 @@ class bucket_feature final : public feature {
 
   // Returns the bucket's contents, or null if there is no bucket or it has not been listed yet.
   bucket::contents_ptr contents() const;
+  // Returns null if there is no bucket.
+  const bucket_context* context() const;
 
  private:
   class impl;

@@ -139,6 +139,9 @@ bucket_findings bucket_holder::find(const bucket_search_request& what) const {
   for (const unadopted_objects& objects : unadopted) {
     wanted.unadopted_before = std::max(wanted.unadopted_before, objects.to + 1);
   }
+  const cluster_hold hold = context_.members.hold();
+  wanted.backup_cluster = hold.old_cluster;
+  wanted.backup_ms = hold.backup_ms;
   bucket::found_objects all = found.contents->find(wanted);
   found.objects = std::move(all.objects);
   if (all.covered.since && found.span.on_disks_since) {

@@ -16,6 +16,11 @@ env::awaitable<result<>> write_id_record(document_keeper& documents, ulid id,
   return documents.write_own(bucket::id_record_title(id), bucket::id_record_text(record));
 }
 
+bool is_adopted(const bucket_context& context, const ulid& id) {
+  const bucket::contents_ptr known = context.index.current();
+  return known && id != context.index.cluster() && known->cluster(id) != nullptr;
+}
+
 }  // namespace
 
 env::awaitable<result<>> record_cluster_id(document_keeper& documents, ulid id) {
@@ -53,15 +58,10 @@ std::optional<bucket::id_record> former_ids::find(const ulid& id) const {
   return at == all.end() ? std::nullopt : std::optional(at->second);
 }
 
-bool former_ids::is_adopted(const ulid& id) const {
-  const bucket::contents_ptr known = context_.index.current();
-  return known && id != context_.index.cluster() && known->cluster(id) != nullptr;
-}
-
 std::vector<unadopted_objects> former_ids::unadopted() const {
   std::vector<unadopted_objects> all;
   for (const auto& [id, record] : records()) {
-    if (is_adopted(id)) continue;
+    if (is_adopted(context_, id)) continue;
     const auto at = listings_.find(id);
     if (at != listings_.end() && at->second.totals) {
       const bucket::content_totals& totals = *at->second.totals;
@@ -98,8 +98,8 @@ env::awaitable<void> former_ids::round() {
   }
   const std::map<ulid, bucket::id_record> all = records();
   for (const auto& [id, record] : all) {
-    if (is_adopted(id) || context_.env.clock.boot() < listings_[id].next) continue;
-    const result<bucket::content_totals> totals = co_await list_objects(id);
+    if (is_adopted(context_, id) || context_.env.clock.boot() < listings_[id].next) continue;
+    const result<bucket::content_totals> totals = co_await list_unadopted_objects(context_, id);
     listing& known = listings_[id];
     // An upload that was in progress when the ID changed may finish after the first listing.
     const duration pause = known.totals ? times.hold : times.listing_every();
@@ -119,19 +119,20 @@ env::awaitable<result<>> former_ids::record_own_ids() {
   co_return co_await record_cluster_id(documents_, context_.index.cluster());
 }
 
-// Includes the clusters that `id` has adopted, because adopting `id` makes those searchable too.
-env::awaitable<result<bucket::content_totals>> former_ids::list_objects(ulid id) {
+env::awaitable<result<bucket::content_totals>> list_unadopted_objects(const bucket_context& context,
+                                                                      ulid id) {
   std::vector<ulid> ids{id};
   std::vector<bucket::stored_cluster> clusters;
   for (std::size_t i = 0; i < ids.size() && i < bucket::clusters_max; ++i) {
     bucket::stored_cluster next;
     next.id = ids[i];
-    bucket::cluster_lister lister(context_.env, context_.client, nullptr, nullptr, next);
+    bucket::cluster_lister lister(context.env, context.client, nullptr, nullptr, next);
     const bucket::day_bounds all_days;
     CO_TRY(co_await lister.list_hours(all_days));
     CO_TRY(co_await lister.list_lives());
     for (const bucket::adopted_cluster& life : next.lives) {
-      const bool is_searched = life.cluster == context_.index.cluster() || is_adopted(life.cluster);
+      const bool is_searched =
+          life.cluster == context.index.cluster() || is_adopted(context, life.cluster);
       if (!is_searched && std::ranges::count(ids, life.cluster) == 0) ids.push_back(life.cluster);
     }
     clusters.push_back(std::move(next));

@@ -25,6 +25,11 @@ struct unadopted_objects {
 // Saves `id` as an ID that this node has used, unless it is 0 or already recorded.
 env::awaitable<result<>> record_cluster_id(document_keeper& documents, ulid id);
 
+// Lists the objects of cluster `id`. Includes the clusters that it has adopted, because adopting it
+// makes those searchable too.
+env::awaitable<result<bucket::content_totals>> list_unadopted_objects(const bucket_context& context,
+                                                                      ulid id);
+
 class former_ids {
  public:
   // The arguments must outlive this object.
@@ -49,10 +54,8 @@ class former_ids {
   };
 
   std::map<ulid, bucket::id_record> records() const;
-  bool is_adopted(const ulid& id) const;
   env::awaitable<void> round();
   env::awaitable<result<>> record_own_ids();
-  env::awaitable<result<bucket::content_totals>> list_objects(ulid id);
 
   const bucket_context& context_;
   document_keeper& documents_;
