@@ -74,11 +74,12 @@ result<> check_not_empty(const std::string& name, const std::string& value) {
 }
 
 // Returns text such as "user=1042" if the condition matches exactly one value, and "" otherwise.
-std::string condition_as_text(const std::string& condition) {
+std::string condition_as_text(const std::string& condition, bool with_name = true) {
   const auto made = field_condition::make(condition, false);
   if (!made || made->name().is_topic()) return {};
   const std::string* const value = made->only_value();
-  return value == nullptr || value->empty() ? std::string() : made->name().name() + "=" + *value;
+  if (value == nullptr || value->empty()) return {};
+  return with_name ? made->name().name() + "=" + *value : *value;
 }
 
 // Moves single-value conditions from `search` to `texts`, and returns the rest of the search.
@@ -95,6 +96,23 @@ std::string take_texts_of_search(const std::string& search, std::vector<std::str
   return search_text(*terms);
 }
 
+// Replaces terms such as `user=a` and `user:(a OR b)` with text searches for their values. Returns
+// true if any term was replaced.
+bool replace_fields_with_values(search_term& term) {
+  bool replaced = false;
+  for (search_term& child : term.children) replaced = replace_fields_with_values(child) || replaced;
+  if ((term.op != "=" && term.op != ":") || term.conditions.empty()) return replaced;
+  const auto condition = field_condition::make(term.conditions.front(), false);
+  if (!condition || condition->name().is_topic()) return false;
+  std::string alternatives;
+  for (const std::string& value : term.values) {
+    if (value.empty() || value.find_first_of("\"\\*") != std::string::npos) return false;
+    alternatives.append(alternatives.empty() ? "\"" : " OR \"").append(value).append("\"");
+  }
+  term.spelled = term.values.size() == 1 ? alternatives : "(" + alternatives + ")";
+  return true;
+}
+
 std::string regex_of_text(std::string_view text) {
   std::string pattern;
   for (const char c : text) {
@@ -108,6 +126,21 @@ parameters with_range_of(const query& q, parameters question) {
   if (q.from.ms() > 0) question.emplace_back("from", format_ulid_time(q.from));
   if (q.ahead_ms == 0) question.emplace_back("to", format_ulid_time(q.to));
   return question;
+}
+
+// Returns a query for the lines that contain all of `texts` and match `rest`, in the range of `q`.
+parameters with_texts(const query& q, const std::vector<std::string>& texts,
+                      const parameters& rest) {
+  // Several `q` parameters would be combined with OR, so additional texts use `and`.
+  const bool has_pattern = std::ranges::any_of(rest, [](const auto& p) { return p.first == "q"; });
+  const bool regex =
+      q.regex && std::ranges::any_of(rest, [](const auto& p) { return p.first == "regex"; });
+  parameters all;
+  for (const std::string& text : texts) {
+    all.emplace_back(all.empty() && !has_pattern ? "q" : "and", regex ? regex_of_text(text) : text);
+  }
+  all.insert(all.end(), rest.begin(), rest.end());
+  return with_range_of(q, std::move(all));
 }
 
 bool has_other_spellings(const std::string& text) {
@@ -236,16 +269,27 @@ parameters question_as_text(const erasure_request& request) {
     }
   }
   if (texts.empty()) return {};
-  // Several `q` parameters would be combined with OR, so additional texts use `and`.
-  const bool has_pattern = std::ranges::any_of(rest, [](const auto& p) { return p.first == "q"; });
-  const bool regex =
-      q.regex && std::ranges::any_of(rest, [](const auto& p) { return p.first == "regex"; });
-  parameters all;
-  for (const std::string& text : texts) {
-    all.emplace_back(all.empty() && !has_pattern ? "q" : "and", regex ? regex_of_text(text) : text);
+  return with_texts(q, texts, rest);
+}
+
+parameters question_as_values(const erasure_request& request) {
+  if (excludes(request.asked)) return {};
+  std::vector<std::string> values;
+  parameters rest;
+  bool replaced = false;
+  for (const auto& [name, value] : request.question) {
+    if (name == "where" && !condition_as_text(value).empty()) {
+      values.push_back(condition_as_text(value, false));
+      continue;
+    }
+    rest.emplace_back(name, value);
+    if (name != "search") continue;
+    auto terms = parse_search(value);
+    if (!terms || !replace_fields_with_values(*terms)) continue;
+    rest.back().second = search_text(*terms);
+    replaced = true;
   }
-  all.insert(all.end(), rest.begin(), rest.end());
-  return with_range_of(q, std::move(all));
+  return values.empty() && !replaced ? parameters() : with_texts(request.asked, values, rest);
 }
 
 parameters question_without_formats(const erasure_request& request) {

@@ -166,6 +166,7 @@ env::awaitable<int> erase_lines(env::environment env, std::string base, erase_op
   if (!preview) co_return say_erase_failure(preview.error(), base);
   name_list_file(o.search.pattern, preview->others);
   name_list_file(o.search.pattern, preview->spelled);
+  name_list_file(o.search.pattern, preview->with_value);
   const std::optional<int> code = co_await review_erasure(env.loop, o, *preview);
   if (code) co_return *code;
   const auto done = co_await client.confirm(preview->id, o.search.allow_partial);

@@ -50,6 +50,9 @@ std::shared_ptr<const query> once_question(const erasure& e);
 // result is empty if there is no such condition, or if the query has a negation.
 parameters question_as_text(const erasure_request& request);
 
+// Like question_as_text(), but searches only for each condition's value, without the field's name.
+parameters question_as_values(const erasure_request& request);
+
 // Returns the same query and range without log formats, which finds the values that their fields
 // hide. The result is empty if the query uses no format, or if it has a negation.
 parameters question_without_formats(const erasure_request& request);

@@ -42,6 +42,7 @@ constexpr json_struct erase_preview_json([](auto& f, auto& p) {
   f.optional("others", p.others, other_lines_json);
   f.optional("spelled", p.spelled, other_lines_json);
   f.optional("hidden", p.hidden, other_lines_json);
+  f.optional("with_value", p.with_value, other_lines_json);
   f.optional("once", p.once);
   f.optional("closed", p.closed);
 });

@@ -60,6 +60,7 @@ struct erase_preview {
   std::optional<other_lines> others;
   std::optional<other_lines> spelled;  // More lines that contain the text escaped or %-encoded.
   std::optional<other_lines> hidden;   // Lines in which a log format hides a matching value.
+  std::optional<other_lines> with_value;  // Further lines that contain a condition's value.
   bool once = false;
   std::vector<std::string> closed;  // Topics whose whole time range would be erased (rule E18).
 };

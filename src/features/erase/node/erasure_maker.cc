@@ -65,9 +65,40 @@ env::awaitable<result<>> count_other_spellings(erasure_search& search, const era
         "is too long or is not UTF-8)");
     co_return result<>{};
   }
+  const std::span<const query> counted(&plain->asked, 1);
   CO_TRY_LET(const std::uint64_t lines,
-             co_await search.count_unlisted(wider->asked, list, &plain->asked));
+             co_await search.count_unlisted(wider->asked, list, counted));
   if (lines > 0) preview.spelled = api::other_lines{lines, question_flags(spelled)};
+  co_return result<>{};
+}
+
+// Counts the lines that contain the conditions' values in any other form, such as another field or
+// a sentence. Lines that the preview has already counted are left out.
+env::awaitable<result<>> count_lines_with_values(erasure_search& search,
+                                                 const erasure_request& what, erased_ptr list,
+                                                 wall_time now, api::erase_preview& preview) {
+  parameters values = question_as_values(what);
+  auto wider = parse_variation(what, values, now);
+  if (values.empty() || !wider) co_return result<>{};
+  const parameters spelled = question_in_any_spelling(*wider);
+  if (auto widest = parse_variation(what, spelled, now); !spelled.empty() && widest) {
+    wider = std::move(widest);
+    values = spelled;
+  }
+  std::vector<query> counted;
+  const auto exclude = [&](const parameters& question) {
+    const auto variation = parse_variation(what, question, now);
+    if (variation) counted.push_back(variation->asked);
+  };
+  if (preview.others) exclude(question_as_text(what));
+  if (preview.hidden) exclude(question_without_formats(what));
+  if (preview.spelled) {
+    const auto as_text = parse_variation(what, question_as_text(what), now);
+    exclude(question_in_any_spelling(as_text ? *as_text : what));
+  }
+  CO_TRY_LET(const std::uint64_t lines,
+             co_await search.count_unlisted(wider->asked, list, counted));
+  if (lines > 0) preview.with_value = api::other_lines{lines, question_flags(values)};
   co_return result<>{};
 }
 
@@ -269,6 +300,7 @@ env::awaitable<result<api::erase_preview>> erasure_maker::make_preview(erasure_r
              co_await count_other_lines(search, what, question_without_formats(what), e.list,
                                         env_.clock.now()));
   CO_TRY(co_await count_other_spellings(search, what, e.list, env_.clock.now(), preview));
+  CO_TRY(co_await count_lines_with_values(search, what, e.list, env_.clock.now(), preview));
   if (found.searched_everything && !search.reached_all()) {
     preview.beyond_reach.emplace_back(
         "lines that contain the text elsewhere or in another spelling (their count may be too low, "

@@ -120,12 +120,13 @@ env::awaitable<result<>> erasure_search::find(query q) {
   co_return co_await complete_long_lines(std::move(q));
 }
 
-env::awaitable<result<std::uint64_t>> erasure_search::count_unlisted(query q, erased_ptr list,
-                                                                     const query* except) {
+env::awaitable<result<std::uint64_t>> erasure_search::count_unlisted(
+    query q, erased_ptr list, std::span<const query> except) {
   std::uint64_t lines = 0;
   const record_taker count = [&](const record_view& r) {
-    const bool excepted = except != nullptr && except->match->matches(r.text) &&
-                          except->where.decide(r) != wanted::no;
+    const bool excepted = std::ranges::any_of(except, [&r](const query& other) {
+      return other.match->matches(r.text) && other.where.decide(r) != wanted::no;
+    });
     if (r.topic != audit_topic && !excepted && !list->has(r)) ++lines;
     return lines <= erasure_records_max;
   };

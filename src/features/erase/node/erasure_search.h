@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <map>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -29,10 +30,10 @@ class erasure_search {
   bool reached_all() const { return reached_all_; }
   const std::vector<std::string>& missing() const { return missing_; }
 
-  // Counts the matches that are not in `list` and do not match `except`. Counting stops above
+  // Counts the matches that are not in `list` and match none of `except`. Counting stops above
   // `erasure_records_max`.
   env::awaitable<result<std::uint64_t>> count_unlisted(query q, erased_ptr list,
-                                                       const query* except = nullptr);
+                                                       std::span<const query> except = {});
 
  private:
   struct part {
