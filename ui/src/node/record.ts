@@ -99,7 +99,7 @@ export function readCoverage(j: unknown): Coverage {
     coverage.dropDurations = Object.fromEntries(durations.filter(([, ms]) => ms > 0));
   }
   if (givenUp.length > 0) coverage.givenUp = givenUp;
-  if (details.some((detail) => text(detail, 'kind') === 'unreadable')) coverage.recoverable = true;
+  if (details.some((detail) => text(detail, "kind") === "unreadable")) coverage.recoverable = true;
   if (!Number.isNaN(since)) coverage.since = since;
   if (part(j, "cut_by_size") === true) coverage.cutBySize = true;
   if (text(j, "on_disks_since")) coverage.onDisksSince = time(j, "on_disks_since");

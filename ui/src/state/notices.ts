@@ -67,8 +67,7 @@ export function sayCoverage(c: Coverage, asked: number): void {
   const gone = c.givenUp ?? [];
   if (gone.length === 0) hideNotice("given-up");
   else {
-    const text = c.recoverable ? t('Some lines in this time range may be missing:') :
-                                 t('Some lines in this time range may be permanently lost:');
+    const text = c.recoverable ? t("Some lines in this time range may be missing:") : t("Some lines in this time range may be permanently lost:");
     showNotice({ about: "given-up", level: "warning", text, details: gone, causes: gone });
   }
   if (c.state === "full") return hideNotice("coverage");
