@@ -41,12 +41,15 @@ void say_given_up(const char* verb, const coverage& c) {
 void say_coverage(const coverage& c) {
   say_given_up(running_verb(), c);
   if (c.since) (void)say(running_verb(), c.since_sentence(), exit_error);
-  if (c.state == coverage_state::degraded) {
-    list("the result is complete, although some nodes did not respond", gap_sentences(c.missing));
-  } else if (c.state == coverage_state::partial) {
+  if (c.state == coverage_state::partial) {
     std::vector<std::string> missing = gap_sentences(c.missing);
     if (missing.empty()) missing.emplace_back("the store did not report which lines are missing");
     list("the result is partial, so some lines may be missing", missing);
+  } else if (c.may_lack_lines()) {
+    list("the result has all replicated lines, but may lack others",
+         gap_sentences(c.unreachable_ingesters()));
+  } else if (c.state == coverage_state::degraded) {
+    list("the result is complete, although some nodes did not respond", gap_sentences(c.missing));
   }
 }
 

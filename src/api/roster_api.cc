@@ -100,6 +100,7 @@ constexpr json_struct store_entry_json([](auto& f, auto& e) {
   f.optional("size_cuts", e.cuts, size_cuts_json);
   f.optional("site", e.site);
   f.optional("site_proof", e.spread, site_proof_codec{});
+  f.optional("name", e.name);
 });
 
 bool read_store(const json& j, cluster::roster& to) {
@@ -109,7 +110,7 @@ bool read_store(const json& j, cluster::roster& to) {
   if (!j.contains("introduced")) e.introduced = e.admitted;
   const std::size_t longest = std::max({e.gone.size(), e.clean_knew.size(), e.clean_saw.size()});
   return longest <= cluster::roster_gone_max && e.factor > 0 && e.api.size() <= api_bytes_max &&
-         to.put(std::move(e));
+         e.name.size() <= api_bytes_max && to.put(std::move(e));
 }
 
 constexpr json_struct low_water_json([](auto& f, auto& low) {
@@ -138,6 +139,9 @@ constexpr json_struct ingester_entry_json([](auto& f, auto& e) {
   f.derived("given_up", e.handed_over && e.given_up_ms > 0 ? e.starts : 0);
   f("given_up_ms", e.given_up_ms, unix_ms_codec);
   f("api", e.api);
+  f.optional("stopped", e.stopped);
+  f.optional("returned_ms", e.returned_ms, unix_ms_codec);
+  f.optional("name", e.name);
 });
 
 bool read_ingester(const json& j, cluster::roster& to) {
@@ -147,7 +151,7 @@ bool read_ingester(const json& j, cluster::roster& to) {
   std::uint64_t given_up = 0;
   if (j.contains("given_up") && !plain_value::read(j["given_up"], given_up)) return false;
   e.handed_over = e.handed_over || (given_up > 0 && given_up >= e.starts);
-  return e.api.size() <= api_bytes_max && to.put(e);
+  return e.api.size() <= api_bytes_max && e.name.size() <= api_bytes_max && to.put(e);
 }
 
 constexpr json_struct retired_json([](auto& f, auto& pair) {
@@ -155,6 +159,7 @@ constexpr json_struct retired_json([](auto& f, auto& pair) {
   f("epoch", pair.second.epoch);
   f("loss_ms", pair.second.loss_ms, unix_ms_codec);
   f.optional("elsewhere", pair.second.elsewhere);
+  f.optional("returned_ms", pair.second.returned_ms, unix_ms_codec);
 });
 
 bool read_retired(const json& j, cluster::roster& to) {

@@ -42,7 +42,7 @@ probe_result read_probed_lines(std::string_view body) {
           {text_in(row, "topic"), probed_labels(member_in(row, "labels")), text_in(row, "line")});
     } else if (const auto summary = parse_summary(text)) {
       const coverage& covered = summary->covered;
-      found.searched_all = covered.state != coverage_state::partial && !covered.on_disks_since;
+      found.searched_all = !covered.may_lack_lines() && !covered.on_disks_since;
     }
   }
   return found;

@@ -69,6 +69,12 @@ const store_entry* roster::store(const ulid& id) const {
   return at == stores_.end() ? nullptr : &at->second;
 }
 
+std::string roster::node_name(const ulid& id) const {
+  if (const store_entry* const known = store(id)) return known->name;
+  const auto ingester = ingesters_.find(id);
+  return ingester == ingesters_.end() ? "" : ingester->second.name;
+}
+
 bool roster::retired(const store_life& s) const {
   const auto at = retired_.find(s.id);
   return at != retired_.end() && s.epoch <= at->second.epoch;
@@ -291,14 +297,29 @@ bool roster::merge(const roster& other, const ulid& own, formats in_force) {
   for (const auto& [id, e] : other.ingesters_) news |= put(e);
   const std::uint64_t floor = floor_ms();
   for (const auto& [id, r] : other.retired_) {
-    news |= retire(id, {r.epoch, is_old(r, floor) ? 0 : r.loss_ms, r.elsewhere});
+    news |= retire(id, {r.epoch, is_old(r, floor) ? 0 : r.loss_ms, r.elsewhere, r.returned_ms});
   }
   return forget_old(own) || news;
 }
 
 bool roster::forget_old(const ulid& own) {
+  const bool returns = note_returns();
   const bool losses = forget_old_losses(own);
-  return forget_old_ingesters() || losses;
+  return forget_old_ingesters() || losses || returns;
+}
+
+// A node that was declared lost and has come back under the same ID has brought its lines with it,
+// because a node with an empty or restored directory gets a new ID (rule K16).
+bool roster::note_returns() {
+  bool changed = false;
+  for (auto& [id, retired] : retired_) {
+    if (counts(id)) changed |= raise(retired.returned_ms, retired.loss_ms);
+  }
+  for (auto& [id, ingester] : ingesters_) {
+    const bool is_running = !ingester.handed_over && ingester.away_ms == 0;
+    if (is_running) changed |= raise(ingester.returned_ms, ingester.given_up_ms);
+  }
+  return changed;
 }
 
 // What retention has removed, not a clock: so all stores come to the same.
@@ -357,8 +378,9 @@ bool roster::put(store_entry e) {
     if (cuts) at->second.cuts = std::move(e.cuts);
     const bool site = raise(at->second.site, e.site);
     const bool spread = raise(at->second.spread, e.spread);
+    const bool name = raise(at->second.name, e.name);
     return raise(at->second.retain_ms, e.retain_ms) || reads || columns || floors || cuts || site ||
-           spread || templates;
+           spread || templates || name;
   }
   if (age(e) < age(at->second)) return false;
   at->second = std::move(e);
@@ -375,12 +397,15 @@ bool roster::put(const ingester_entry& e) {
   ingester_entry& is = at->second;
   bool news = raise(is.low_water, e.low_water);
   news |= raise(is.given_up_ms, e.given_up_ms);
+  news |= raise(is.returned_ms, e.returned_ms);
   news |= raise(is.last_word, e.last_word);
   const auto age = [](const ingester_entry& i) {
     return std::make_tuple(i.incarnation, i.starts, i.handed_over);
   };
   if (age(e) == age(is)) {
     news |= raise(is.reads, e.reads);
+    news |= raise(is.stopped, e.stopped);
+    news |= raise(is.name, e.name);
     return raise(is.away_ms, e.away_ms) || news;
   }
   if (age(e) > age(is)) {
@@ -391,6 +416,8 @@ bool roster::put(const ingester_entry& e) {
     is.api = e.api;
     is.queue_starts = e.queue_starts;
     is.reads = e.reads;
+    is.stopped = e.stopped;
+    is.name = e.name;
     news = true;
   }
   return news;
@@ -403,7 +430,8 @@ bool roster::retire(const ulid& id, const retirement& r) {
   const bool epoch = raise(is.epoch, r.epoch);
   if (epoch) is.elsewhere = r.elsewhere;
   const bool loss = raise(is.loss_ms, r.loss_ms);
-  return epoch || loss || same;
+  const bool returned = raise(is.returned_ms, r.returned_ms);
+  return epoch || loss || same || returned;
 }
 
 }  // namespace oklog::cluster

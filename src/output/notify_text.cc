@@ -65,8 +65,11 @@ std::string why_firing(const notice& n) {
     const bool cut = n.count > n.lines.size();
     return counted + (cut ? ", of which " + std::to_string(n.lines.size()) + " are shown" : "");
   }
-  if (n.count == 0) return n.condition;
-  return std::to_string(n.count) + (n.count == 1 ? " line, " : " lines, ") + n.condition;
+  std::string text = n.condition;
+  if (n.count > 0)
+    text.insert(0, std::to_string(n.count) + (n.count == 1 ? " line, " : " lines, "));
+  if (!n.missing.empty()) text += ". Lines may be missing: " + join_with(n.missing, "; ");
+  return text;
 }
 
 std::string seconds_between(wall_time from, wall_time to) {

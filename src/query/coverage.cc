@@ -94,6 +94,16 @@ void coverage::add(const coverage& other) {
   if (other.sources && (!sources || other.sources->until < sources->until)) sources = other.sources;
 }
 
+coverage_gaps coverage::unreachable_ingesters() const {
+  coverage_gaps gaps = missing;
+  std::erase_if(gaps, [](const auto& gap) { return gap.kind != gap_kind::ingester_unreachable; });
+  return gaps;
+}
+
+bool coverage::may_lack_lines() const {
+  return state == coverage_state::partial || !unreachable_ingesters().empty();
+}
+
 std::string coverage::since_sentence() const {
   return "lines from before " + format_rfc3339(*since) +
          (cut_by_size() ? " were deleted early because a store reached its size limit "
@@ -164,7 +174,7 @@ std::string render(const coverage& c, const query_stats& s, std::size_t sentence
   if (c.cut_by_size()) j["cut_by_size"] = true;
   if (c.on_disks_since) j["on_disks_since"] = format_rfc3339(*c.on_disks_since);
   if (c.sources && c.sources->hosts > 0) {
-    j["sources"] = sources_json(*c.sources, c.state == coverage_state::partial);
+    j["sources"] = sources_json(*c.sources, c.may_lack_lines());
   }
   for (const auto& [kind, count] : echo) {
     if (count > 0) j[kind] = count;

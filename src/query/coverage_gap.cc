@@ -14,8 +14,9 @@ namespace {
 constexpr auto gap_kind_names = std::to_array<std::string_view>(
     {"other", "node_down", "node_left", "node_replaced", "node_failed", "unknown_nodes",
      "unreadable", "clock_skew", "old_version", "unknown_labels", "erasure", "context_limit",
-     "bucket_limit", "late_lines", "cut_off", "lost", "drop_rule"});
-static_assert(gap_kind_names.size() == static_cast<std::size_t>(gap_kind::drop_rule) + 1);
+     "bucket_limit", "late_lines", "cut_off", "lost", "drop_rule", "ingester_unreachable"});
+static_assert(gap_kind_names.size() ==
+              static_cast<std::size_t>(gap_kind::ingester_unreachable) + 1);
 
 ordered_json gap_details(const coverage_gap& gap, bool only_kind) {
   ordered_json j{{"kind", gap_kind_names[static_cast<std::size_t>(gap.kind)]}};

@@ -20,6 +20,7 @@
 #include "server/attention.h"
 #include "server/feature_set.h"
 #include "server/full_disk.h"
+#include "server/lost_node_report.h"
 #include "server/site_status.h"
 
 namespace oklog::node {
@@ -203,6 +204,7 @@ api::node_status status_reporter::now() const {
   }
   for (const auto& f : *of_.features) f->refresh_stalls();
   s.losses = env_.losses->entries();
+  remove_returned_nodes(who.roster, s.losses);
   api::add_loss_notices(s.losses, s.attention, s.notes);
   for (auto* notices : {&s.attention, &s.notes}) {
     for (api::notice& n : *notices)

@@ -94,10 +94,8 @@ env::awaitable<int> list_labels(env::environment env, labels_options o, std::str
   coverage covered = said->covered;
   if (o.disks_only) say_bucket_left_out("labels", covered, "use -from to include them");
   say_given_up("labels", covered);
-  if (covered.state == coverage_state::partial) {
-    say_coverage(covered);
-    co_return exit_partial;
-  }
+  if (covered.may_lack_lines()) say_coverage(covered);
+  if (covered.state == coverage_state::partial) co_return exit_partial;
   if (!said->rows.empty()) co_return exit_done;
   if (of_one) {
     const std::string why = co_await about_unknown_label(env, base, o.names);

@@ -94,10 +94,8 @@ env::awaitable<int> list_topics(env::environment env, std::string base,
   if (summary && disks_only)
     say_bucket_left_out("topics", summary->covered, "use -from to include them");
   if (summary) say_given_up("topics", summary->covered);
-  if (summary && summary->covered.state == coverage_state::partial) {
-    say_coverage(summary->covered);
-    co_return exit_partial;
-  }
+  if (summary && summary->covered.may_lack_lines()) say_coverage(summary->covered);
+  if (summary && summary->covered.state == coverage_state::partial) co_return exit_partial;
   co_return rows.empty() ? exit_failed : exit_done;
 }
 

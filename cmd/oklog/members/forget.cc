@@ -1,5 +1,5 @@
 // oklog forget: a member will not come back. Its copies are made anew at once, or what only it held
-// is given up. Exit codes: 0 done, 1 refused, 2 error.
+// is given up. Exit codes: 0 done, 1 refused or the node is still missing, 2 error.
 #include <algorithm>
 #include <chrono>
 
@@ -69,6 +69,8 @@ struct loss_risk {
   bool queued_lines = false;    // Its queue may have held lines.
   bool only_replica = false;    // Its store may have held the only replica of some lines.
   bool too_few_stores = false;  // Its replicas cannot be replaced until a store is added.
+
+  bool any() const { return queued_lines || only_replica || too_few_stores; }
 };
 
 // Returns nullopt if the status neither shows a risk nor rules one out.
@@ -181,7 +183,7 @@ env::awaitable<int> replace_copies(env::environment env, std::string base, std::
                   exit_failed);
   }
   (void)write_out(outcome_text(risk, command));
-  co_return exit_done;
+  co_return risk && !risk->any() ? exit_done : exit_failed;
 }
 
 }  // namespace
@@ -195,7 +197,7 @@ int run_forget(const std::vector<std::string>& args) {
           "Removes a permanently stopped or lost node from the cluster. The node must not be\n"
           "running. The other stores start replacing its replicas immediately, and query results\n"
           "report the node as missing until they have finished. If the cluster cannot prove that\n"
-          "no lines were lost, as after a crash, you must add -accept-loss.",
+          "no lines were lost, as after a crash, the exit code is 1 and you must add -accept-loss.",
           "[flags] NAME");
   f.add("store", store, "address of any node that has a store");
   declare(f, who);

@@ -26,6 +26,8 @@ bool stream_status::take(std::string_view line) {
   gap_start_.reset();
   if (now->covered.state == coverage_state::partial) {
     note_gaps(now->covered.missing);
+  } else if (now->covered.may_lack_lines()) {
+    note_gaps(now->covered.unreachable_ingesters());
   } else {
     say_whole();
   }

@@ -84,6 +84,7 @@ struct store_entry {
   std::optional<size_cuts> cuts;  // set once its limit on size has cut a time short
   std::string site;
   site_proof spread = site_proof::none;
+  std::string name;  // The node's name, which gossip forgets a day after the node went down.
 
   removal_floors floors() const { return removed.value_or(removal_floors::all_below(floor)); }
   store_life life() const { return {id, epoch}; }
@@ -129,6 +130,10 @@ struct ingester_entry {
   std::uint64_t queue_starts = 0;  // where it is the directory of an ingeststore that is not there
   formats reads = 0;               // it, too, may take records that its source has dated
   cluster::last_word last_word;
+  bool stopped = false;  // True if it stopped cleanly with a queue, and so receives no more lines.
+  std::uint64_t returned_ms = 0;  // The last `given_up_ms` after which its queue came back.
+  std::string name;               // The same as store_entry::name.
+  bool is_lost() const { return given_up_ms > returned_ms; }
   // Nothing older may be missing with it, unix ms; 0: anything may.
   std::uint64_t oldest_ms() const;
   friend bool operator==(const ingester_entry&, const ingester_entry&) = default;
@@ -140,6 +145,8 @@ struct retirement {
   std::uint64_t loss_ms = 0;
   // Nothing was lost then all the same: others had a copy of all that it held.
   bool elsewhere = false;
+  std::uint64_t returned_ms = 0;  // The last `loss_ms` after which the store came back.
+  bool is_lost() const { return loss_ms > returned_ms && !elsewhere; }
   friend bool operator==(const retirement&, const retirement&) = default;
 };
 
@@ -151,6 +158,8 @@ class roster {
 
   // nullptr where it is not known.
   const store_entry* store(const ulid& id) const;
+  // Returns the name of the node with this ID, or an empty string if it is unknown.
+  std::string node_name(const ulid& id) const;
   bool retired(const store_life& s) const;
   // Of the counted stores but `but`, where it is not 0.
   std::map<ulid, std::uint64_t> damaged_starts(const ulid& but) const;
@@ -219,6 +228,7 @@ class roster {
  private:
   std::uint64_t floor_ms() const;
   std::uint64_t refused_below_ms() const;
+  bool note_returns();
   bool forget_old_ingesters();
   bool forget_old_losses(const ulid& own);
 

@@ -131,6 +131,11 @@ inline constexpr auto kind_table = std::to_array<kind>({
     {"queue_lines_lost", lost, origin::node,
      "files in the ingester's queue could not be read completely, so {lines} may be lost",
      "Check the disk that holds -ingest.path"},
+    {"lines_hidden", skipped, origin::node,
+     "the node received {lines} while it could reach too few stores, so queries and alerts on "
+     "other nodes may have missed them",
+     "The lines are not lost. Once all nodes are connected, repeat any query of that time range "
+     "whose result you rely on"},
     {"node_lines_lost", lost, origin::node,
      "node {subject} was removed with -accept-loss, and may have held the only replica of {lines}",
      "If the senders still have the lines, send them again"},

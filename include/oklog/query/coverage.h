@@ -63,6 +63,10 @@ struct coverage {
   std::optional<wall_time> size_floor;
   // Whether `since` is due to that limit, and not to the age of the lines.
   bool cut_by_size() const { return since && size_floor >= since; }
+  // Returns the gaps of the kind `ingester_unreachable`, which a result of any state can have.
+  coverage_gaps unreachable_ingesters() const;
+  // Returns true if the result is partial or has such a gap (rule K19).
+  bool may_lack_lines() const;
   // Says why lines before `since` are missing. REQUIRES: `since` is set.
   std::string since_sentence() const;
   // Of both together: the worse state, the later floor, the sources that claim less; no sentence

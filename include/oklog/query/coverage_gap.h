@@ -27,6 +27,8 @@ enum class gap_kind : std::uint8_t {
   cut_off,         // The response, or the last run of a backup, ended early.
   lost,            // The lines are permanently lost.
   drop_rule,       // A drop rule may have discarded lines.
+  // The node may still be running and receiving lines. This kind does not make a result partial.
+  ingester_unreachable,
 };
 
 struct coverage_gap {

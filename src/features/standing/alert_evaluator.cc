@@ -494,14 +494,15 @@ void alert_evaluator::review(const alert_key& about, live_alert& a, const measur
   }
 }
 
-bool alert_evaluator::confirm(const std::map<std::string, std::uint64_t>& counts,
-                              std::int64_t now) {
+bool alert_evaluator::confirm(const std::map<std::string, std::uint64_t>& counts, std::int64_t now,
+                              const std::vector<std::string>& unreachable) {
   bool nothing_lost = true;
   for (const auto& [value, count] : counts) {
     if (suspected_silent_.erase(value) == 0) continue;
     const alert_key about = "=" + value;
     live_alert& a = alerts_[about];
     if (count + count_erased(value) < terms_.decisive) {
+      a.is.missing = unreachable;
       fire(about, a, now);
     } else {
       a.is.held = {};

@@ -85,7 +85,9 @@ class alert_evaluator final : public alert_source {
   std::int64_t silent_at() const { return evaluated_to_; }
   // Checks the suspected values against `counts`, the cluster's counts for the window that ends at
   // silent_at(). Returns false if a value is not silent, which means that the stream lost matches.
-  bool confirm(const std::map<std::string, std::uint64_t>& counts, std::int64_t now);
+  // `unreachable` describes the ingesters that may be receiving lines which the counts lack.
+  bool confirm(const std::map<std::string, std::uint64_t>& counts, std::int64_t now,
+               const std::vector<std::string>& unreachable = {});
 
   void hide(const erased_ptr& list) override;
 

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "node/cluster/ask_members.h"
+#include "oklog/cluster/node_name.h"
 #include "oklog/cluster/rules.h"
 #include "oklog/query/query.h"
 #include "oklog/store/retention.h"
@@ -449,8 +450,7 @@ bool roster_keeper::others_have_all(const cluster::roster& r, const ulid& id) co
     if (e->id != options_.own && (m == nullptr || !in_service(*m))) away.push_back(e->id);
   }
   const auto before = r.retirements().find(id);
-  const bool lost_before =
-      before != r.retirements().end() && before->second.loss_ms > 0 && !before->second.elsewhere;
+  const bool lost_before = before != r.retirements().end() && before->second.is_lost();
   return others_hold_all(r, away) && !lost_before;
 }
 
@@ -573,6 +573,7 @@ bool roster_keeper::look_at_self(cluster::roster& r) {
   e.damaged_start = std::max(e.damaged_start, damaged_start_);
   e.factor = m.data.replication_factor;
   e.api = format(m.data.api());
+  e.name = cluster::node_name_of(m.data);
   options_.describe_retention(e);
   e.queue = queue_empty_ ? ulid{} : queue_;
   e.queue_starts = queue_empty_ ? 0 : queue_starts_;
@@ -701,7 +702,9 @@ bool roster_keeper::look_at_ingesters(cluster::roster& r) const {
     e.id = m.id;
     e.starts = m.data.starts;
     e.handed_over = m.state == cluster::state::left && !m.data.kept_records;
+    e.stopped = m.state == cluster::state::left && m.data.kept_records;
     e.api = format(m.data.api());
+    e.name = cluster::node_name_of(m.data);
     e.reads = abilities_of(m.data).reads;
     const auto at = r.ingesters().find(m.id);
     const cluster::ingester_entry before =
@@ -714,7 +717,7 @@ bool roster_keeper::look_at_ingesters(cluster::roster& r) const {
       e.away_ms = known ? before.away_ms : ms;
     }
     // Given up by hand, and dead in an incarnation that not all had heard of: it is the same life.
-    const bool given_up = before.handed_over && before.given_up_ms > 0;
+    const bool given_up = before.handed_over && before.is_lost();
     e.handed_over |= given_up && away && e.starts <= before.starts;
     // A later incarnation of the same is no news: it goes up whenever somebody doubts it.
     const bool same = before.starts == e.starts && before.handed_over == e.handed_over &&
@@ -861,9 +864,13 @@ bool roster_keeper::look_at_queue(cluster::roster& r) const {
 // From now on this node owes what lies there, which may be older than what it had.
 bool roster_keeper::find_queue(cluster::roster& r, const ulid& missed) const {
   const auto at = r.ingesters().find(missed);
-  if (at == r.ingesters().end() || at->second.handed_over) return false;
-  if (lives_elsewhere(missed)) return false;
+  if (at == r.ingesters().end() || lives_elsewhere(missed)) return false;
   cluster::ingester_entry found = at->second;
+  // A queue that was declared lost has come back, unless this is an older copy of its directory.
+  const bool has_returned =
+      found.is_lost() && queue_ != ulid{} && found.queue_starts < queue_starts_;
+  if (found.handed_over && !has_returned) return false;
+  if (has_returned) found.returned_ms = found.given_up_ms;
   const auto own = r.ingesters().find(options_.own);
   if (missed != options_.own && own != r.ingesters().end()) {
     cluster::ingester_entry e = own->second;
@@ -890,10 +897,11 @@ bool roster_keeper::miss_queue(cluster::roster& r, const cluster::store_entry& o
   e.id = own.queue;
   e.incarnation = std::max(e.incarnation + 1, now_ms());
   e.handed_over = false;
-  e.given_up_ms = 0;
+  e.given_up_ms = e.returned_ms = 0;
   e.away_ms = now_ms();
   e.queue_starts = own.queue_starts;
   e.api = own.api;
+  e.name = own.name;
   // Its node's own store has taken down at once whatever older records were to wait there.
   e.last_word = {e.incarnation, e.low_water.uptime_ms, e.low_water.ms};
   return r.put(e);

@@ -29,12 +29,12 @@ struct declared_loss {
 inline std::vector<declared_loss> declared_losses(const cluster::roster& known) {
   std::vector<declared_loss> all;
   for (const auto& [id, r] : known.retirements()) {
-    if (r.loss_ms > 0 && !r.elsewhere)
-      all.push_back({id, 0, r.loss_ms + clock_skew_max_ms, r.loss_ms});
+    if (r.is_lost()) all.push_back({id, 0, r.loss_ms + clock_skew_max_ms, r.loss_ms});
   }
   for (const auto& [id, e] : known.ingesters()) {
-    if (e.given_up_ms == 0) continue;
-    const std::uint64_t last = e.away_ms > 0 ? std::max(e.away_ms, e.low_water.ms) : e.given_up_ms;
+    if (!e.is_lost()) continue;
+    // A node that was only cut off may have received lines until it was declared lost.
+    const std::uint64_t last = std::max({e.away_ms, e.low_water.ms, e.given_up_ms});
     all.push_back({id, oldest_of(e), last + clock_skew_max_ms, e.given_up_ms});
   }
   return all;

@@ -141,10 +141,16 @@ class judge {
     return absence(dead ? gap_kind::node_down : gap_kind::node_left, *away_since(id));
   }
 
+  std::string id_and_name(const ulid& id) const {
+    const std::string name = who_.roster.node_name(id);
+    return name.empty() ? format(id) : format(id) + " (" + name + ")";
+  }
+
   gap_source name_of(const std::string& role, const ulid& id, const std::string& api) const {
     const cluster::member* const m = member(id);
     if (m == nullptr || api.empty()) {
-      return {role, format(id), api, role + " " + format(id) + (api.empty() ? "" : " at " + api)};
+      const std::string place = api.empty() ? "" : " at " + api;
+      return {role, format(id), api, role + " " + id_and_name(id) + place};
     }
     return {role, format(id), format(m->data.api()), role + " " + describe_member(*m)};
   }
@@ -239,7 +245,7 @@ class judge {
     // Its own clock may be further ahead of ours than clocks should be: its last word shows that.
     const std::uint64_t newest =
         std::max({there ? now_ms() : *since, e.low_water.ms, e.away_ms}) + clock_skew_max_ms;
-    if (who_.to_ms < oldest || newest < covers_from_ms()) return;
+    if (who_.to_ms < oldest || newest < covers_from_ms()) return note_if_unreachable(e);
     const std::string begin = oldest == 0 ? "up to " : "between " + gap_time_text(oldest) + " and ";
     coverage_gaps why = asked ? called->second.why : coverage_gaps();
     const bool is_absent = why.empty();
@@ -253,6 +259,26 @@ class judge {
     const gap_source source =
         named ? name_of("ingester", *called) : name_of("ingester", e.id, e.api);
     is_absent ? miss_absent(source, why.back()) : miss(source, why);
+  }
+
+  // A node that is cut off looks like one that has crashed, but it keeps accepting lines with any
+  // timestamp. That can last for days, so the gap leaves the result's state as it is (rule K19).
+  void note_if_unreachable(const cluster::ingester_entry& e) {
+    const cluster::member* const m = member(e.id);
+    const bool is_running = m != nullptr && in_service(*m);
+    const bool has_stopped = m != nullptr ? m->state == cluster::state::left : e.stopped;
+    // A running ingester whose mark is still trusted has not acknowledged any older line (K27).
+    const bool is_accounted_for = is_running && who_.marks.contains(e.id);
+    const bool is_ingester = e.queue_starts == 0 && (m == nullptr || has_ingest(m->data.role));
+    if (has_stopped || is_accounted_for || !is_ingester || who_.to_ms < covers_from_ms()) return;
+    coverage_gap gap{.kind = gap_kind::ingester_unreachable,
+                     .text = "is unreachable",
+                     .down_since_ms = m != nullptr ? away_since(e.id).value_or(0) : e.away_ms};
+    if (gap.down_since_ms != 0) {
+      gap.text = "has been unreachable since " + gap_time_text(gap.down_since_ms);
+    }
+    gap.text += ". If it is still running, it may be receiving lines that this result lacks";
+    covered_.missing.push_back(about_absent(name_of("ingester", e.id, e.api), std::move(gap)));
   }
 
   // Adds the node to a gap, and puts its name in front of the reason.
@@ -337,19 +363,22 @@ class judge {
     if (!lost.empty()) covered_.given_up.push_back(gap_of(lost));
   }
 
-  static coverage_gap gap_of(const std::map<ulid, span>& lost) {
+  coverage_gap gap_of(const std::map<ulid, span>& lost) const {
     span all;
     std::string names;
     for (const auto& [id, s] : lost) {
-      names += (names.empty() ? "" : ", ") + format(id);
+      const std::string name = who_.roster.node_name(id);
+      names += (names.empty() ? "" : ", ") + (name.empty() ? format(id) : name);
       all = {std::min(all.from_ms, s.from_ms), std::max(all.to_ms, s.to_ms)};
     }
+    const bool is_one = lost.size() == 1;
     std::string text =
-        names + (lost.size() == 1 ? " was" : " were") +
-        " declared lost by an operator, so lines that no other node held are missing" +
+        (is_one ? "node " + names + " was" : "nodes " + names + " were") +
+        " declared lost by an operator, so lines that no other node held may be missing" +
         (all.from_ms == 0 ? " up to " : " between " + gap_time_text(all.from_ms) + " and ") +
         gap_time_text(all.to_ms);
-    return {gap_kind::lost, std::move(text), all.from_ms, all.to_ms, lost.size() == 1 ? names : ""};
+    return {gap_kind::lost, std::move(text), all.from_ms, all.to_ms,
+            is_one ? format(lost.begin()->first) : ""};
   }
 
   const response_tally& called_;

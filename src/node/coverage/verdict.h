@@ -5,6 +5,9 @@
 //   degraded  all ingesters did, and of the stores fewer did not than there are copies: whatever
 //             they hold is on others that did
 //   partial   anything else
+//
+// An absent ingester makes a result partial only for the time range of its queue. Other results
+// keep their state, and get a gap of the kind `ingester_unreachable`.
 #pragma once
 
 #include <map>

@@ -158,6 +158,7 @@ ingester::ingester(env::environment env, const ingest_options& options, metrics_
       updates_(std::make_unique<session_updates>(env.clock)),
       met_(env),
       old_records_(env, members),
+      isolation_(env, members),
       arrived_(env.loop),
       progress_(env.loop),
       flushed_(env.loop),
@@ -181,6 +182,7 @@ env::awaitable<result<>> ingester::open() {
   co_await book_.known().open(log_->directory().path());
   log_->inbox().on_sealed([this](const ingest::batch_ptr& b) {
     live_.publish(b, env_.clock.now(), env_.clock.boot());
+    isolation_.note_received(*b);
     if (on_batch_) on_batch_(*b);
   });
   co_return result<>{};
@@ -241,6 +243,7 @@ void ingester::start(env::task_group& tasks) {
   tasks.spawn(flush_loop(*this));
   looked_aside_at_ = env_.clock.boot();
   tasks.spawn(env::every(env_.loop, expire_every, [this] { return tidy(); }));
+  tasks.spawn(isolation_.run());
   tasks.spawn(live_.screen(env_.loop));
 }
 
@@ -478,6 +481,7 @@ cluster::low_water ingester::oldest() const {
 
 cluster::low_water ingester::low_water(const api::store_process& by,
                                        const cluster::low_water& heard) {
+  isolation_.note_poll(by.store);
   cluster::low_water is = oldest();
   if (members_.stores_unannounced()) is.ms = 0;  // rule K38
   if (by.store != ulid{}) return old_records_.tell(by, heard, is);

@@ -21,6 +21,7 @@
 #include "node/ingest/connection_slots.h"
 #include "node/ingest/holdings_table.h"
 #include "node/ingest/input_stats.h"
+#include "node/ingest/isolation_watch.h"
 #include "node/ingest/live.h"
 #include "node/ingest/low_marks.h"
 #include "oklog/api/ingest_api.h"
@@ -178,6 +179,7 @@ class ingester final : public api::ingest_service {
                                       session::promise as);
   // Why nothing can be promised that needs all copies; empty: it can be.
   std::string lacks_stores() const;
+  bool is_isolated() const { return isolation_.is_isolated(); }
   // Await this before acknowledging records this old (see old_records).
   env::awaitable<result<>> until_told(std::uint64_t oldest_ms) {
     return old_records_.until_told(oldest_ms);
@@ -279,6 +281,7 @@ class ingester final : public api::ingest_service {
   std::unique_ptr<ingest::line_source> audit_;  // from the first line on
   stores_met met_;
   old_records old_records_;
+  isolation_watch isolation_;
   env::event arrived_;   // the inbox has news for the writer
   env::event progress_;  // something was written or synced: room, and acknowledgements
   env::event flushed_;   // a segment can be claimed

@@ -37,7 +37,9 @@ std::uint16_t port_of(const cluster::member& m, session::promise port) {
 std::vector<session::peer> other_ingesters(const ingester& in, session::promise port) {
   std::vector<session::peer> others;
   for (const cluster::member& m : in.members().all()) {
-    const std::uint16_t number = in_service(m) ? port_of(m, port) : std::uint16_t{0};
+    // Agents may be able to reach the nodes that an isolated ingester takes to be down.
+    const bool may_run = in_service(m) || (in.is_isolated() && m.state == cluster::state::dead);
+    const std::uint16_t number = may_run ? port_of(m, port) : std::uint16_t{0};
     if (number == 0 || m.id == in.member()) continue;
     cluster::address at = m.data.gossip;
     at.port = number;
@@ -95,7 +97,7 @@ session::welcome welcome_now(const ingester& in, const session::greeting& g, con
     w.cluster = format(cluster);
   }
   w.sessions = in.open_sessions();
-  if (in.members().clock_wrong()) w.sessions += unwelcome_sessions;
+  if (in.members().clock_wrong() || in.is_isolated()) w.sessions += unwelcome_sessions;
   w.topic = lines.topic;
   w.dynamic_topics = lines.mode == ingest::topic_mode::dynamic;
   w.hears_holdings = true;

@@ -176,7 +176,7 @@ env::awaitable<result<>> live_stream::send_since(ulid from, std::size_t memory, 
   const coverage expected =
       expected_coverage_since(unread_ ? std::min(from, unread_->from()) : from);
   CO_TRY_LET(const coverage found, co_await send_stored(since, memory, again));
-  if (found.state != coverage_state::partial) co_return result<>{};
+  if (!found.may_lack_lines()) co_return result<>{};
   if (!unread_) unread_.emplace();
   const ulid to = std::max(from, highest_stored_at(env_.clock.now()));
   unread_->add(from, to, found, expected, env_.clock.boot());
@@ -222,10 +222,10 @@ env::awaitable<result<>> live_stream::retry_unread(std::size_t memory) {
   const coverage expected = expected_coverage_since(range.from);
   const result<coverage> found = co_await send_stored(range, memory, true);
   if (!found) co_return found.error();
-  if (found->state == coverage_state::partial) {
+  if (found->state != coverage_state::partial) unread_.reset();
+  if (found->may_lack_lines()) {
+    if (!unread_) unread_.emplace();
     unread_->add(range.from, range.to, *found, expected, env_.clock.boot());
-  } else {
-    unread_.reset();
   }
   co_return result<>{};
 }

@@ -18,12 +18,13 @@ class unread_range {
   const ulid& from() const { return from_; }
   const ulid& to() const { return to_; }
 
-  // Adds a range whose query was partial. `expected` is the coverage that this node predicts.
+  // Adds a range whose query may lack lines. `expected` is the coverage that this node predicts.
   void add(const ulid& from, const ulid& to, const coverage& found, const coverage& expected,
            boot_time now) {
     from_ = std::min(from_, from);
     to_ = std::max(to_, to);
     causes_ = found.missing;
+    is_partial_ |= found.state == coverage_state::partial;
     expected_gaps_ = expected.missing.size();
     const backoff waits(std::chrono::seconds(2), std::chrono::hours(1));
     retry_at_ = now + waits.after(failures_++);
@@ -38,6 +39,7 @@ class unread_range {
     }
     expected_gaps_ = expected.missing.size();
     if (now < retry_at_ || has_cause(gap_kind::bucket_limit)) return false;
+    if (!is_partial_) return !expected.may_lack_lines();
     return expected.state != coverage_state::partial || has_cause(gap_kind::node_failed) ||
            has_cause(gap_kind::erasure);
   }
@@ -45,6 +47,11 @@ class unread_range {
   void report(coverage& covered) const {
     coverage gaps;
     gaps.missing = causes_;
+    if (!is_partial_) {
+      gaps.missing = gaps.unreachable_ingesters();
+      if (covered.unreachable_ingesters().empty()) covered.add(gaps);
+      return;
+    }
     gaps.add_missing({.kind = gap_kind::node_failed,
                       .text = "the stream has not been able to read all stored lines since " +
                               format_ulid_time(from_),
@@ -60,7 +67,8 @@ class unread_range {
 
   ulid from_ = ulid_max;
   ulid to_ = ulid_min;
-  coverage_gaps causes_;  // These come from the last query.
+  coverage_gaps causes_;     // These come from the last query.
+  bool is_partial_ = false;  // False if the only cause is an unreachable ingester.
   std::size_t expected_gaps_ = 0;
   unsigned failures_ = 0;
   boot_time retry_at_{};

@@ -69,7 +69,7 @@ env::awaitable<void> agent_claims::ask(std::size_t node) {
   const std::size_t last = r.body.rfind("{\"coverage\"");
   if (r.status != 200 || last == r.body.npos) co_return;
   const auto said = parse_summary(std::string_view(r.body).substr(last, r.body.size() - last - 1));
-  if (!said || !said->covered.sources || said->covered.state == coverage_state::partial) co_return;
+  if (!said || !said->covered.sources || said->covered.may_lack_lines()) co_return;
   const auto lines = read_lines(std::string_view(r.body).substr(0, last));
   if (!lines) co_return;
   std::set<std::uint64_t> found;

@@ -79,6 +79,15 @@ std::int64_t answer_claim::owes_from_ms(const sent_line& line) const {
   return kept == kept_from_ms.end() || line.given_up ? since_ms : std::min(since_ms, kept->second);
 }
 
+bool answer_claim::owes(const ledger& book, std::uint64_t number, duration asked) const {
+  const sent_line& line = book[number];
+  const bool is_replicated = std::ranges::any_of(
+      line.records, [asked](const auto& r) { return r.committed && *r.committed <= asked; });
+  const bool may_be_hidden =
+      line.ingester == by_agent ? !unreachable.empty() : unreachable.contains(line.ingester);
+  return book.answers_owe(number, asked) && (is_replicated || !may_be_hidden);
+}
+
 bool question::wants(const sent_line& line) const {
   if (!topic.empty() && line.topic != topic) return false;
   if (!host.empty() && line.host != host) return false;
@@ -191,7 +200,7 @@ result<> check_complete(const question& q, const answer_claim& says, duration as
       return wrong("an answer lacks " + shown(line) +
                    ", which was given up, and says nothing of it");
     }
-    if (!book.answers_owe(n, asked)) continue;
+    if (!says.owes(book, n, asked)) continue;
     // With a limit, its place in the order must be known.
     const bool placed = std::none_of(line.records.begin(), line.records.end(),
                                      [&](const auto& r) { return beyond(r.id); });
@@ -224,7 +233,7 @@ result<> check_count(const question& q, const answer_claim& says, duration asked
     most -= static_cast<std::uint64_t>(std::ranges::count_if(line.records, hidden));
     const wanted_records w = wanted(q, says, asked, line);
     auto surely = static_cast<std::uint64_t>(std::ranges::count_if(w.committed, stays));
-    if (surely == 0 && book.answers_owe(n, asked) && surely_in_range(q, says, line)) surely = 1;
+    if (surely == 0 && says.owes(book, n, asked) && surely_in_range(q, says, line)) surely = 1;
     least += surely;
   }
   if (count > most) {
@@ -285,10 +294,10 @@ result<> check_context(const answer_claim& says, duration asked, std::uint64_t n
     }
     shown_lines.insert(n);
   }
-  if (says.coverage != claim::complete || !book.answers_owe(number, asked)) return {};
+  if (says.coverage != claim::complete || !says.owes(book, number, asked)) return {};
   if (!surely_in_range(question{}, says, book[number])) return {};
   for (const std::uint64_t n : {number - 1, number, number + 1}) {
-    if (n >= book.size() || book[n].batch != batch || !book.answers_owe(n, asked)) continue;
+    if (n >= book.size() || book[n].batch != batch || !says.owes(book, n, asked)) continue;
     if (shown_lines.contains(n) || !surely_in_range(question{}, says, book[n])) continue;
     const auto nearer = [&](const ulid& id) { return may_lie_between(id, book[number], book[n]); };
     if (parted(book[number], book[n]) || std::ranges::any_of(of_other_streams, nearer)) continue;
@@ -307,7 +316,7 @@ bool owes_record(const question& q, const answer_claim& says, duration asked, co
   if (id < q.from || id > q.to || book.may_be_erased(line, id)) return false;
   const wanted_records w = wanted(q, says, asked, line);
   if (std::ranges::count(w.committed, id) > 0) return true;
-  return line.times_sent == 1 && w.sure == 1 && book.answers_owe(*book.identify(line.text), asked);
+  return line.times_sent == 1 && w.sure == 1 && says.owes(book, *book.identify(line.text), asked);
 }
 
 result<> check_adjacent(const question& q, context_scope scope, const answer_claim& says,
@@ -362,7 +371,7 @@ result<> check_values(std::string_view label, const answer_claim& says, duration
     if (value.empty() || line.times_sent == 0) continue;
     all_erased.try_emplace(value, true).first->second &=
         line.records.size() == line.times_sent && std::ranges::all_of(line.records, hidden);
-    if (values.contains(value) || !book.answers_owe(n, asked)) continue;
+    if (values.contains(value) || !says.owes(book, n, asked)) continue;
     if (!surely_in_range(question{}, says, line)) continue;
     return wrong("a complete list lacks the value \"" + value + "\" of " + shown(line));
   }

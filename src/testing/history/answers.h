@@ -42,7 +42,12 @@ struct answer_claim {
   std::map<std::string, std::int64_t> kept_from_ms = {};
   // Erasures that the node knew when it was asked. Others bind only an answer that is complete.
   std::set<ulid> knew = {};
+  // The nodes for which the result has a gap of the kind `ingester_unreachable`.
+  std::set<std::size_t> unreachable = {};
   std::int64_t owes_from_ms(const sent_line& line) const;
+  // Returns true if a complete result must have the line. A replicated line is always required,
+  // and any other acknowledged line is too unless its ingester is reported as unreachable (K19).
+  bool owes(const ledger& book, std::uint64_t number, duration asked) const;
   bool must_hide(const sent_line::record& r, duration asked) const;
 };
 

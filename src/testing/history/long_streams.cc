@@ -83,7 +83,9 @@ env::awaitable<result<>> long_streams::receive(stream& s, std::string url) {
 }
 
 void long_streams::note_summary(stream& s, const json& summary) {
-  if (s.says.coverage == claim::partial) s.last_gap = world_.elapsed();
+  if (s.says.coverage == claim::partial || !s.says.unreachable.empty()) {
+    s.last_gap = world_.elapsed();
+  }
   reply r;
   r.status = 200;
   s.says = checker_.claim_of(s.node, s.start, with_summary(std::move(r), summary));

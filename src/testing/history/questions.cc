@@ -116,6 +116,13 @@ answer_claim questions::claim_of(std::size_t node, duration asked, const reply& 
     if (since) says.since_ms = unix_ms(*since);
   }
   check_since(says, summary);
+  for (const json& gap : list_in(summary, "missing_details")) {
+    if (text_in(gap, "kind") != "ingester_unreachable") continue;
+    const std::string address = text_in(gap, "address");  // A long trailer omits it.
+    for (std::size_t i = 0; i < nodes_.size(); ++i) {
+      if (address.empty() || address == nodes_.host(i).ip() + ":7650") says.unreachable.insert(i);
+    }
+  }
   // The name of a drop rule excuses no line that the rule does not select.
   for (const auto& sentence : member_in(summary, "given_up"))
     says.gives_up = says.gives_up || sentence.dump().find("drop rule") == std::string::npos;
@@ -312,7 +319,7 @@ env::awaitable<questions::whole_answer> questions::ask_everything(std::size_t no
   const std::string target = "/store/query?" + parameters(everything);
   const reply r = co_await nodes_.ask(http::method::get, nodes_.url(node, target), answer_wait);
   whole.says = claim_of(node, asked, r);
-  whole.full = trailer(r, "X-Oklog-Coverage") == "full";
+  whole.full = trailer(r, "X-Oklog-Coverage") == "full" && whole.says.unreachable.empty();
   whole.summary = r.status == 0 ? "no answer" : trailer(r, "X-Oklog-Summary");
   if (r.status != 200) co_return whole;
   judge(node, target, r, check_answer(everything, whole.says, asked, r.body, book_));

@@ -28,6 +28,7 @@ export const withLevel = { fields: `level,${serviceField}`, format_fields: "1" }
 export interface Coverage {
   state: string; // full, degraded, partial; empty where the node did not say
   missing: string[];
+  unreachable?: string[]; // The entries of `missing` about ingesters that may still be receiving lines.
   givenUp?: string[]; // by hand: what only these held is not here
   recoverable?: boolean; // True if some of `givenUp` describes lines that still exist, such as an archive that was not adopted.
   dropRules?: string[]; // that bear on its range and topics, as sentences
@@ -90,6 +91,8 @@ function lineOf(j: unknown): unknown {
 export function readCoverage(j: unknown): Coverage {
   const [all, since, sources] = [list(j, "given_up").map(asText), time(j, "since"), sourcesOf(part(j, "sources"))];
   const coverage: Coverage = { state: text(j, "coverage"), missing: list(j, "missing").map(asText) };
+  const unreachable = coverage.missing.filter((_, index) => text(list(j, "missing_details")[index], "kind") === "ingester_unreachable");
+  if (unreachable.length > 0) coverage.unreachable = unreachable;
   const details = list(j, "given_up_details");
   const dropRules = all.filter((_, index) => text(details[index], "kind") === "drop_rule");
   const givenUp = all.filter((sentence) => !dropRules.includes(sentence));

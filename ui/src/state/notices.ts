@@ -70,6 +70,10 @@ export function sayCoverage(c: Coverage, asked: number): void {
     const text = c.recoverable ? t("Some lines in this time range may be missing:") : t("Some lines in this time range may be permanently lost:");
     showNotice({ about: "given-up", level: "warning", text, details: gone, causes: gone });
   }
+  if (c.unreachable && c.state !== "partial") {
+    const text = t("The result has all replicated lines, but an unreachable node may hold more.");
+    return showNotice({ about: "coverage", level: "warning", text, details: c.unreachable, causes: [text, ...c.unreachable] });
+  }
   if (c.state === "full") return hideNotice("coverage");
   const [level, text] = ofState(c.state);
   showNotice({ about: "coverage", level, text, details: c.missing, partial: level === "error", causes: [text, ...c.missing] });

@@ -33,6 +33,7 @@ export const noticesZh: Record<string, string> = {
   segments_lost: "损坏或缺失的数据文件无法从副本恢复，日志（{lines}）可能已丢失。请检查磁盘；如有备份，请从备份恢复这些文件",
   queue_lines_lost: "接收节点队列中的文件无法完整读取，日志（{lines}）可能已丢失。请检查 -ingest.path 所在的磁盘",
   loss_log_damaged: "丢失记录未能完整读取，更早的丢失可能没有列出。请检查磁盘，并在进程自身的日志中查找这些丢失，然后运行 `oklog status -dismiss loss_log_damaged`。如需清除采集端自己的列表，请删除其缓冲区目录中的 losses.json.damaged",
+  lines_hidden: "该节点在能连上的存储节点过少期间接收了日志（{lines}），因此其他节点上的查询和告警可能遗漏了它们。这些日志没有丢失。所有节点恢复连接后，请重新执行你所依赖的该时间范围内的查询",
   node_lines_lost: "节点 {subject} 已用 -accept-loss 移除，它可能持有某些日志（{lines}）的唯一副本。如果发送方仍有这些日志，请重新发送",
   topic_forbidden: "{sender} 推送的部分日志被拒绝，因为它无权写入相应的主题，例如 {topic}；请把这些主题加入访问文件中它的那一行，或停止发送",
   too_many_topics: "本节点已达到每小时 {n} 个主题的上限，已让 {sender} 稍后重发新主题（例如 {topic}）的日志；请改用取值较少的标签来生成主题",

@@ -134,6 +134,7 @@ export const zh: Record<string, string> = {
   "Some lines in this time range may be permanently lost:": "此时间范围内的部分日志可能已永久丢失：",
   "Partial result: some data could not be read, so lines may be missing.":
     "结果不完整：部分数据无法读取，可能缺少日志。",
+  "The result has all replicated lines, but an unreachable node may hold more.": "结果包含所有已复制的日志，但一个无法连接的节点上可能还有更多。",
   "Some nodes did not respond. Other nodes have replicas of their data, so the result is complete.":
     "集群中有节点未响应。其数据在其他节点上有副本，结果没有缺失。",
   "complete up to {time}": "截至 {time} 完整",

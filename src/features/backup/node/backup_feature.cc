@@ -246,7 +246,10 @@ env::awaitable<result<>> backup_feature::send_survey(const http::request& r, htt
       account_now(core_.common_time, core_.members, core_.store->roster().roster(), 0,
                   static_cast<std::uint64_t>(unix_ms(found.begun)));
   found.cluster = cluster::identity_of(core_.members.self().data).cluster;
-  found.missing = gap_sentences(verdict(tally, who).missing);
+  coverage_gaps gaps = verdict(tally, who).missing;
+  // A later run copies the lines of an unreachable ingester, like any other late lines.
+  std::erase_if(gaps, [](const auto& gap) { return gap.kind == gap_kind::ingester_unreachable; });
+  found.missing = gap_sentences(gaps);
   found.complete_to = last_complete_time(tally, who);
   for (const backup::node_report& report : found.nodes) {
     if (report.queued_since) found.complete_to = std::min(found.complete_to, *report.queued_since);

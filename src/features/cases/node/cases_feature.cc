@@ -25,7 +25,8 @@ error no_such_case(const std::string& name, const std::vector<std::string>& unhe
 }
 
 void describe_coverage(const coverage& covered, api::case_addition& to) {
-  to.coverage = name(covered.state);
+  // Lines that reach the stores later are not added to the case.
+  to.coverage = name(covered.may_lack_lines() ? coverage_state::partial : covered.state);
   to.since = covered.since;
   coverage_gaps all = covered.missing;
   all.insert(all.end(), covered.given_up.begin(), covered.given_up.end());
@@ -40,7 +41,7 @@ void describe_coverage(const coverage& covered, api::case_addition& to) {
 
 error nothing_for_case(const coverage& covered) {
   std::string why = "no lines match in that time range, so nothing was added";
-  if (covered.state != coverage_state::partial) return fail(errc::not_found, std::move(why));
+  if (!covered.may_lack_lines()) return fail(errc::not_found, std::move(why));
   why += ". However, the search result was partial";
   if (!covered.missing.empty()) why += ": " + covered.missing.front().text;
   return fail(errc::unavailable, std::move(why));

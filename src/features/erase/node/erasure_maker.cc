@@ -274,6 +274,7 @@ env::awaitable<result<api::erase_preview>> erasure_maker::make_preview(erasure_r
 
   erasure_tally tally(of_.documents.document_set(), of_.queries.local.formats());
   erasure_search search(env_, of_.queries.matches, memory, tally, &out);
+  if (takes_late_lines(what)) search.cover_late_lines();
   CO_TRY_LET(e.list, co_await choose_lines(search, tally, what, e.facts));
   if (e.closes_topics()) e.question.clear();
   erasure_findings& found = e.facts.found;

@@ -74,7 +74,9 @@ env::awaitable<result<coverage>> erasure_search::drain(match_source& matches,
 
 void erasure_search::note_gaps(const coverage& covered) {
   // Keep only the first search's messages, because later searches would repeat them.
-  if (covered.state != coverage_state::partial || !reached_all_) return;
+  const bool has_gap =
+      covers_late_lines_ ? covered.state == coverage_state::partial : covered.may_lack_lines();
+  if (!has_gap || !reached_all_) return;
   reached_all_ = false;
   missing_ = gap_sentences(covered.missing);
   missing_.resize(std::min(missing_.size(), erase_missing_max));

@@ -20,6 +20,10 @@ class erasure_search {
   erasure_search(env::environment env, const match_sources& sources, std::size_t memory,
                  erasure_tally& tally, http::responder* out);
 
+  // Call this if the erasure also applies to lines that arrive later. An unreachable ingester then
+  // leaves no gap, because its lines are erased when it returns (rule E2).
+  void cover_late_lines() { covers_late_lines_ = true; }
+
   // Adds the matches to the tally, and stops if the tally overflows.
   env::awaitable<result<>> find(query q);
   // Counts the lines of whole topics by day, using only the indexes.
@@ -71,6 +75,7 @@ class erasure_search {
   http::responder* const out_;
   boot_time next_progress_;
   std::uint64_t text_bytes_ = 0;  // The bytes scanned by finished searches.
+  bool covers_late_lines_ = false;
   bool reached_all_ = true;
   std::vector<std::string> missing_;
 };

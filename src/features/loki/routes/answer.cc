@@ -69,7 +69,10 @@ warning_list warnings_of(const coverage& covered) {
   warning_list warnings;
   for (const coverage_gap& gap : covered.given_up) warnings.emplace_back(gap.text);
   if (covered.since) warnings.push_back(covered.since_sentence());
-  if (covered.state != coverage_state::partial) return warnings;
+  if (covered.state != coverage_state::partial) {
+    for (const coverage_gap& gap : covered.unreachable_ingesters()) warnings.emplace_back(gap.text);
+    return warnings;
+  }
   const std::size_t named = std::min(covered.missing.size(), missing_things_named_max);
   warnings.reserve(warnings.size() + named + 1);
   for (std::size_t i = 0; i < named; ++i) warnings.push_back(partial_warning(covered.missing[i]));

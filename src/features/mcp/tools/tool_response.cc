@@ -13,6 +13,9 @@ std::string coverage_sentence(const coverage& covered) {
     return "INCOMPLETE: some stored lines could not be read, so lines may be missing and counts "
            "may be too low.";
   }
+  if (covered.may_lack_lines()) {
+    return "all replicated lines were searched, but an unreachable node may hold more.";
+  }
   if (covered.state == coverage_state::degraded) {
     return "complete. Some nodes did not respond, so other replicas were used.";
   }

@@ -476,7 +476,8 @@ env::awaitable<void> alert_feed::confirm_silence() {
     ask_at_ = env_.clock.boot() + ask_after;
     co_return;
   }
-  if (evaluator_.confirm(counted->lines, now())) co_return;
+  const std::vector<std::string> unreachable = some_of(counted->covered.unreachable_ingesters());
+  if (evaluator_.confirm(counted->lines, now(), unreachable)) co_return;
   // The stream missed some lines, so read the whole window again.
   again_ = true;
   ask_at_ = env_.clock.boot() + ask_after;

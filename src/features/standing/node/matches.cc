@@ -237,11 +237,16 @@ env::awaitable<result<>> matches::read_bounded() {
     });
     const bool waits = std::any_of(open_.begin(), open_.end(),
                                    [](const auto& o) { return o.second.times < bounded_tries; });
-    if (!waits) co_return result<>{};
+    if (!waits) break;
     co_await env_.loop.sleep(std::chrono::milliseconds(500));
     const bool cancelled = co_await env::is_cancelled();
     if (cancelled) co_return fail(errc::cancelled, "stopped");
   }
+  if (!open_.empty()) co_return result<>{};
+  // Hours that were read earlier have been skipped, but only a query reports unreachable ingesters.
+  CO_TRY_LET(const match_reader::found end, co_await reader_.read(*what_.to_ms, *what_.to_ms));
+  if (end.covered.may_lack_lines()) present_lacks_ = gap_sentences(end.covered.missing);
+  co_return result<>{};
 }
 
 // Reads the current hour up to now, repeating until a live stream can take over.
@@ -280,7 +285,11 @@ env::awaitable<result<>> matches::read_part(part what) {
 }
 
 void matches::settle(const part& what, const match_reader::found& found) {
-  if (found.at_once && found.covered.state != coverage_state::partial) {
+  // An output without an end finds an unreachable ingester's lines once their hour's digest
+  // changes.
+  const bool is_partial =
+      bounded() ? found.covered.may_lack_lines() : found.covered.state == coverage_state::partial;
+  if (found.at_once && !is_partial) {
     if (what.sealed) progress_.looked_at(what.hour, what.seal, to_.mark());
     open_.erase(what.hour);
     read_.insert(what.hour);
@@ -295,7 +304,7 @@ void matches::settle(const part& what, const match_reader::found& found) {
   open_hour& o = open_[what.hour];
   o.missing = gap_sentences(found.covered.missing);
   o.not_before = env_.clock.boot();
-  if (found.covered.state != coverage_state::partial) return;  // Retry without a delay.
+  if (!is_partial) return;  // Retry without a delay.
   const duration first = bounded() ? std::chrono::seconds(1) : open_wait_min;
   o.not_before += backoff(first, open_wait_max).after(o.times++);
 }

@@ -26,7 +26,7 @@ export function Failure({ of, counted }: { of: Results; counted: Counted<unknown
   const { coverage } = counted;
   useEffect(() => {
     if (coverage?.explain) of.explain(of.search.view.tab, coverage.explain);
-    if (coverage && coverage.state !== "full") of.coverage(coverage);
+    if (coverage && (coverage.state !== "full" || coverage.unreachable)) of.coverage(coverage);
     else if (coverage) sayDropRules(coverage);
   }, [coverage]);
   const why = failure(counted);
