@@ -104,6 +104,9 @@ constexpr std::uint64_t offer_answer_max = 4096;
 
 // From the offer to its answer a piece is copied and checked.
 constexpr duration copy_wait = std::chrono::minutes(2);
+// A store begins its response before it reads the segment, so a longer silence means a broken link.
+constexpr duration piece_head_wait = std::chrono::seconds(5);
+constexpr duration piece_body_gap = std::chrono::seconds(10);
 
 constexpr std::array<refusal_rule, 4> replica_refusals{
     {{404, errc::not_found}, {409, errc::conflict}, {429, errc::busy}, {507, errc::no_space}}};
@@ -116,7 +119,7 @@ void add_replica_routes(http::router& routes, replica_service& service) {
 }
 
 replica_client::replica_client(env::environment env)
-    : client_(env, peer_timeouts(copy_wait, std::chrono::seconds(10))) {}
+    : client_(env, peer_timeouts(copy_wait, piece_body_gap)) {}
 
 env::awaitable<result<>> replica_client::offer(std::string api, std::string store,
                                                piece_offer what) {
@@ -138,7 +141,8 @@ env::awaitable<result<>> replica_client::fetch(std::string api, std::string name
   std::string url = http::url_of(api, "/store/_piece?name=") + http::percent_encode(name) +
                     "&reads=" + std::to_string(cluster::all_formats);
   const call_terms terms{.rules = replica_refusals};
-  CO_TRY_LET(auto answer, co_await open_call(client_, get_request(std::move(url)), terms));
+  const http::client impatient = client_.with(peer_timeouts(piece_head_wait, piece_body_gap));
+  CO_TRY_LET(auto answer, co_await open_call(impatient, get_request(std::move(url)), terms));
   while (true) {
     auto some = co_await answer.next();
     if (!some) co_return some.error();

@@ -654,6 +654,12 @@ constexpr std::size_t offers_per_store_max = 2;
 constexpr duration offer_wait = std::chrono::minutes(2);  // with what waits before it over there
 constexpr duration offer_looks_every = std::chrono::seconds(5);
 constexpr duration busy_pause = std::chrono::milliseconds(200);
+constexpr unsigned offer_doublings_max = 4;
+
+// Returns a time that is ample for a healthy store to copy a segment of this size.
+duration usual_copy_time(std::uint64_t bytes) {
+  return std::chrono::seconds(8 + (bytes >> 20));
+}
 
 env::awaitable<void> keep_outcome(env::awaitable<result<>> work, std::optional<result<>>& outcome,
                                   env::event& done) {
@@ -710,6 +716,14 @@ env::awaitable<result<>> storer::offer_while_in_service(std::string api, std::st
   co_return outcome;
 }
 
+// Senders may be waiting for this round, so a slow store is passed over early if another one can
+// take its place. The timeout doubles after each failure, in case all stores are slow.
+duration storer::offer_timeout(std::uint64_t bytes) const {
+  if (holders_->accepting() <= holders_->factor()) return offer_wait;
+  const int multiple = 1 << std::min(offer_timeouts_, offer_doublings_max);
+  return std::min(offer_wait, usual_copy_time(bytes) * multiple);
+}
+
 env::awaitable<void> storer::offer(std::string piece, std::string store,
                                    std::shared_ptr<turns> slots) {
   turn slot(*slots);
@@ -724,7 +738,12 @@ env::awaitable<void> storer::offer(std::string piece, std::string store,
     api::piece_offer what{piece, segment->footer.partition, segment->footer.piece_hash(),
                           log_->store_id(), ids_of(segment->footer.write_set)};
     auto offering = offer_while_in_service(*api, store, std::move(what));
-    taken = co_await env::with_timeout(env_.loop, offer_wait, "no response", std::move(offering));
+    const boot_time begun = env_.clock.boot();
+    const duration timeout = offer_timeout(segment->file_bytes);
+    taken = co_await env::with_timeout(env_.loop, timeout, "no response", std::move(offering));
+    const bool was_quick = env_.clock.boot() - begun < usual_copy_time(segment->file_bytes);
+    if (taken && was_quick) offer_timeouts_ = 0;
+    if (!taken && !was_quick && consumer_.awaits(piece, store)) ++offer_timeouts_;
   }
   const bool stopped = co_await env::is_cancelled();
   if (stopped) co_return;

@@ -85,6 +85,7 @@ class storer final : public space_reclaimer {
   env::awaitable<result<>> note_left_out(const consumed& done);
   bool has_heard_erasures();
   void replicate(const std::string& piece, const std::string& store);
+  duration offer_timeout(std::uint64_t bytes) const;
   env::awaitable<void> offer(std::string piece, std::string store, std::shared_ptr<turns> slots);
   env::awaitable<result<>> offer_while_in_service(std::string api, std::string store,
                                                   api::piece_offer what);
@@ -125,6 +126,7 @@ class storer final : public space_reclaimer {
   // Limits the concurrent offers to each store. Every round has its own limits, so that offers that
   // are left over from a failed round cannot delay the next one.
   std::map<std::string, std::shared_ptr<turns>> offer_slots_;
+  unsigned offer_timeouts_ = 0;  // The number of rounds that timed out since the last quick offer.
   counter replicated_segments_;
   counter replicated_bytes_;
   std::vector<consumer::output> to_do_;
