@@ -232,6 +232,10 @@ void command_caller::warn(const std::string& warning) const {
   std::fprintf(stderr, "oklog %s: warning: %s\n", command_.c_str(), warning.c_str());
 }
 
+void command_caller::show_warning(std::string_view sentence) {
+  if (std::exchange(last_warning_, sentence) != sentence) warn(printable(sentence));
+}
+
 bool command_caller::has_withheld_token_from(const std::string& api) const {
   const auto at = env::parse_api_address(api, 0);
   return at && withheld_from_.contains({at->host, at->port});

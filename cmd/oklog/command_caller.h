@@ -55,6 +55,7 @@ class command_caller final : public env::renewing_caller {
   env::awaitable<std::string> refused(unsigned status) override;
   env::awaitable<void> reload() override;
   void hear_of_tls(const env::address& peer, bool does) override;
+  void show_warning(std::string_view sentence) override;
   bool needs_renewal() const override;
   env::awaitable<result<>> renew() override;
   bool is_signed_in() const override { return known_.login != nullptr; }
@@ -86,6 +87,7 @@ class command_caller final : public env::renewing_caller {
   std::string command_;      // The name of the command. It is empty in an agent, which has a log.
   std::set<std::pair<std::string, std::uint16_t>> withheld_from_;
   std::string why_withheld_;  // Explains the last time that the token was withheld, with a remedy.
+  std::string last_warning_;  // A command that makes many changes shows the node's warning once.
 
   std::string base_;  // The URL of the node that a command uses. It is empty in an agent.
   std::optional<error> renewal_failure_;

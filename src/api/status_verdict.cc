@@ -29,6 +29,7 @@ struct summary_reason {
 
 // The first row that matches a warning's code says why the cluster needs attention.
 constexpr auto summary_reasons = std::to_array<summary_reason>({
+    {"peer_unreachable", "a node cannot reach another node"},
     {"bucket", "there is a problem with the bucket"},
     {"keep_", "there is a problem with retention"},
     {"case_", "a case is missing replicas"},
@@ -146,9 +147,14 @@ bool is_about_full_disk(const notice& n) {
   return n.code == "disk_full" || n.code == "disk_full_unsaved";
 }
 
+bool is_about_broken_link(const notice& n) {
+  return n.code == "peer_unreachable";
+}
+
 // Returns the name of the value in which each node lists only what it has seen itself, or "".
 std::string_view partial_list_of(const notice& n) {
   if (n.code == "open_line_clients" || n.code == "tokens_unencrypted") return "clients";
+  if (is_about_broken_link(n)) return "nodes";
   return n.code == "open_line_nodes" || is_about_full_disk(n) ? "nodes" : "";
 }
 
@@ -156,6 +162,7 @@ std::string_view partial_list_of(const notice& n) {
 std::string fact_of(const notice& n) {
   const std::string id = value_in(n, "id");
   if (n.code.starts_with("member_") && !id.empty()) return "member " + id;
+  if (is_about_broken_link(n)) return "link to " + id;
   if (is_about_full_disk(n)) {
     // An erasure applies to all nodes, so one is enough, whichever topic each of them suggests.
     const std::string remedy = value_in(n, "remedy_code");
@@ -199,23 +206,45 @@ void add_listed_names(const notice& from, notice& to) {
   to.text = printable(fill_in(template_of(to).full_text(), to.values));
 }
 
-// Removes the warnings that only repeat a `disk_full` warning or describe its consequences.
-void remove_full_disk_symptoms(node_reports& all, const status_verdict& v) {
+bool is_covered(const notice& n) {
+  return n.values.contains(covered_by_key);
+}
+
+// Removes the nodes' covered notices, and keeps one warning for each code and node in the verdict.
+void set_covered_notices_aside(node_reports& all, status_verdict& v) {
+  std::set<std::pair<std::string, std::string>> known;
+  for (node_report& r : all) {
+    if (!r.status) continue;
+    for (const notice& n : r.status->attention) {
+      if (!is_covered(n) || !known.emplace(n.code, value_in(n, "id")).second) continue;
+      v.covered_warnings.push_back(n);
+    }
+    std::erase_if(r.status->attention, is_covered);
+    std::erase_if(r.status->notes, is_covered);
+  }
+}
+
+// Marks the warnings that only repeat a `disk_full` warning or describe its consequences.
+void mark_full_disk_symptoms(node_reports& all, const status_verdict& v) {
   bool any_full = false;
-  bool shortage_explained = false;
+  std::string shortage_cause;
   for (node_report& r : all) {
     if (!r.status) continue;
     std::vector<notice>& warnings = r.status->attention;
-    const auto explains_shortage = [](const notice& n) { return n.code.starts_with("stores_"); };
-    shortage_explained |= std::ranges::any_of(warnings, explains_shortage);
+    for (const notice& n : warnings) {
+      if (n.code.starts_with("stores_")) shortage_cause = n.code;
+    }
     const auto full = std::ranges::find_if(warnings, is_about_full_disk);
     if (full == warnings.end()) continue;
     any_full = true;
     std::set<std::string> covered{"trash_uses_space", "disk_used_by_others", "topic_grew",
                                   "topic_largest", value_in(*full, "explains")};
     if (full->code == "disk_full_unsaved") covered.insert("write_failing");
-    std::erase_if(warnings, [&covered](const notice& n) { return covered.contains(n.code); });
+    for (notice& n : warnings) {
+      if (covered.contains(n.code)) n.values.emplace(covered_by_key, full->code);
+    }
   }
+  const bool shortage_explained = !shortage_cause.empty();
   const bool is_only_cause = any_full && v.missing_stores == 0;
   const auto is_symptom = [&](const notice& n) {
     // Older nodes and nodes without a store cannot tell whether any store is missing.
@@ -226,7 +255,11 @@ void remove_full_disk_symptoms(node_reports& all, const status_verdict& v) {
                              n.code == "buffer_time_left");
   };
   for (node_report& r : all) {
-    if (r.status) std::erase_if(r.status->attention, is_symptom);
+    if (!r.status) continue;
+    for (notice& n : r.status->attention) {
+      if (!is_symptom(n)) continue;
+      n.values.emplace(covered_by_key, any_full ? "disk_full" : shortage_cause);
+    }
   }
 }
 
@@ -264,7 +297,7 @@ std::vector<notice> merged_notices(const node_reports& all, const status_verdict
     notice& n = merged[i];
     const std::vector<std::string>& who = reporters[i];
     if (who.size() > 1 || is_about_replica_count(n) || is_about_full_disk(n)) continue;
-    if (std::ranges::count_if(all, is_running) < 2) continue;
+    if (is_about_broken_link(n) || std::ranges::count_if(all, is_running) < 2) continue;
     n.text.insert(0, who.front() + ": ");
     n.values["reporter"] = who.front();
   }
@@ -372,13 +405,39 @@ bool repeats_unreachable_nodes(const notice& n, const node_reports& all) {
          value_in(n, "n") == std::to_string(std::ranges::count_if(all, is_listed));
 }
 
+bool is_about_absent_node(const notice& n) {
+  return n.code.starts_with("member_") || n.code.ends_with("_copies") ||
+         n.code == "only_copy_missing";
+}
+
+// Returns the IDs of the nodes that the notices of one kind are about.
+std::set<std::string> subjects_of(const std::vector<notice>& notices,
+                                  bool (*is_of_kind)(const notice&)) {
+  std::set<std::string> ids;
+  for (const notice& n : notices) {
+    if (is_of_kind(n)) ids.insert(value_in(n, "id"));
+  }
+  return ids;
+}
+
+// A broken link needs no problem of its own if the node appears to be down altogether.
+void remove_links_to_absent_nodes(const node_reports& all, std::vector<notice>& notices) {
+  std::set<std::string> absent = subjects_of(notices, is_about_absent_node);
+  for (const node_report& r : all) {
+    if (r.state == "suspect" && !r.status) absent.insert(r.id);
+  }
+  std::erase_if(notices, [&absent](const notice& n) {
+    return is_about_broken_link(n) && absent.contains(value_in(n, "id"));
+  });
+}
+
 void list_problems(const node_reports& all, std::vector<notice> notices, const coverage& worst,
                    status_verdict& v) {
   std::erase_if(notices, [&all](const notice& n) { return repeats_unreachable_nodes(n, all); });
-  const auto is_about_absent_node = [](const notice& n) {
-    return n.code.starts_with("member_") || n.code.ends_with("_copies") ||
-           n.code == "only_copy_missing";
-  };
+  const std::set<std::string> failing = subjects_of(notices, is_about_broken_link);
+  remove_links_to_absent_nodes(all, notices);
+  const std::set<std::string> blocked = subjects_of(notices, is_about_broken_link);
+  std::stable_partition(notices.begin(), notices.end(), is_about_broken_link);
   std::stable_partition(notices.begin(), notices.end(), is_about_absent_node);
   for (const notice& n : notices) v.problems.push_back({n});
   const std::string effect = worst.state == coverage_state::partial
@@ -386,6 +445,7 @@ void list_problems(const node_reports& all, std::vector<notice> notices, const c
                                  : "query results are complete without ";
   std::set<std::string> absent;
   for (coverage_gap gap : worst.missing) {
+    if (gap.kind == gap_kind::node_failed && failing.contains(gap.node)) continue;
     const auto at = std::ranges::find_if(notices, [&](const notice& n) {
       return is_about_absent_node(n) && !gap.node.empty() && value_in(n, "id") == gap.node;
     });
@@ -404,7 +464,7 @@ void list_problems(const node_reports& all, std::vector<notice> notices, const c
     p.details.push_back(describe_gap(gap, all, v));
   }
   for (std::size_t i = all.size(); i-- > 0;) {
-    if (v.nodes[i].condition != "unreachable") continue;
+    if (v.nodes[i].condition != "unreachable" || blocked.contains(all[i].id)) continue;
     const std::string text = "node " + v.nodes[i].label + " did not respond: " + all[i].failure;
     v.problems.insert(v.problems.begin(), status_problem{{printable(text)}});
   }
@@ -505,7 +565,8 @@ status_verdict verdict_of(node_reports reports) {
   v.coverage = reported ? name(worst.state) : "unknown";
   if (!nodes_that_are(v, {"unreachable"}).empty()) v.coverage = "partial";
   count_replicas(reports, worst.missing, v);
-  remove_full_disk_symptoms(reports, v);
+  mark_full_disk_symptoms(reports, v);
+  set_covered_notices_aside(reports, v);
   const std::vector<notice> of_losses = merge_losses(reports, v);
   std::vector<notice> warnings = merged_notices(reports, v, &node_status::attention);
   warnings.insert(warnings.end(), of_losses.begin(), of_losses.end());
@@ -552,6 +613,15 @@ ordered_json verdict_json(const status_verdict& v) {
   for (const status_problem& p : v.problems) {
     add_code("problem_codes", p);
     for (std::size_t i = 0; i < p.details.size(); ++i) add_code("problem_codes", {});
+  }
+  // The two lists must stay parallel, so each further code gets a sentence that repeats no fact.
+  for (const notice& n : v.covered_warnings) {
+    const auto is_same = [&n](const notice& p) {
+      return p.code == n.code && value_in(p, "id") == value_in(n, "id");
+    };
+    if (std::ranges::any_of(v.problems, is_same)) continue;
+    j["problems"].push_back("a problem above also has the code " + printable(n.code));
+    add_code("problem_codes", n);
   }
   for (const notice& n : v.notes) {
     j["notes"].push_back(n.text);

@@ -201,7 +201,11 @@ bool admission::is_to_move(const route* to) const {
 }
 
 env::awaitable<void> run_route(const route& found, const request& req, responder& out) {
+  req.warn = [&out, has_warned = false](std::string_view sentence) mutable {
+    if (!std::exchange(has_warned, true)) out.set(warning_header, sentence);
+  };
   const result<> handled = co_await found.handle(req, out);
+  req.warn = nullptr;
   if (!handled && !out.begun()) {
     const auto& cause = handled.error().cause;
     if (cause != nullptr && !cause->code.empty() && !cause->is_remote) set_cause(*cause, out);

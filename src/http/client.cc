@@ -321,6 +321,9 @@ env::awaitable<result<client_response>> client::send(client_request what) {
   }
   for (unsigned followed = 0;; ++followed) {
     auto answer = co_await send_once(what, where);
+    if (answer && env_.self != nullptr && !what.anonymous) {
+      if (const auto warning = answer->header(warning_header)) env_.self->show_warning(*warning);
+    }
     const bool redirects = answer && answer->status() >= 301 && answer->status() <= 308 &&
                            answer->status() != 304 && answer->header("Location");
     const bool safe = what.method == method::get || what.method == method::head;

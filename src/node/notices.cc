@@ -14,6 +14,16 @@ std::string in_words(duration d) {
   return std::to_string(minutes) + (minutes == 1 ? " minute" : " minutes");
 }
 
+api::notice alias_of(const api::notice& shown, api::notice older) {
+  older.text = shown.text;
+  older.values[api::covered_by_key] = shown.code;
+  return older;
+}
+
+void add_notices(std::vector<api::notice>& to, const std::vector<api::notice>& more) {
+  to.insert(to.end(), more.begin(), more.end());
+}
+
 void add_notices(std::vector<api::notice>& to, notice_code code,
                  const std::vector<std::string>& sentences) {
   for (const std::string& one : sentences) to.push_back(make_notice(code, {{"detail", one}}));

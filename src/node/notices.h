@@ -18,6 +18,10 @@ struct notice_code {
 };
 
 api::notice make_notice(notice_code code, api::notice::value_map values = {});
+// Returns a notice that repeats `shown` under the code and values of `older`, for programs that
+// watch a code from an earlier release. It has the same text, so that older commands merge the two.
+api::notice alias_of(const api::notice& shown, api::notice older);
+void add_notices(std::vector<api::notice>& to, const std::vector<api::notice>& more);
 // Appends one notice per sentence to `to`. The template for `code` must be "{detail}".
 void add_notices(std::vector<api::notice>& to, notice_code code,
                  const std::vector<std::string>& sentences);

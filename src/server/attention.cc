@@ -146,6 +146,20 @@ std::vector<api::notice> config_notices(const config_state& state) {
   return {make_notice("restart_needed", {{"settings", state.needs_restart}})};
 }
 
+void add_older_codes(std::vector<api::notice>& notices) {
+  static const std::map<std::string_view, std::string> older_codes{
+      {"segments_deleted_replicated", "segments_deleted"},
+      {"proxied_client_rejected", "stranger_rejected"},
+      {"tls_handshake_failed", "stranger_rejected"},
+      {"pattern_lines_late", "alert_lines_late"}};
+  notice_list aliases;
+  for (const api::notice& n : notices) {
+    const auto older = older_codes.find(n.code);
+    if (older != older_codes.end()) aliases.push_back(alias_of(n, {"", older->second, n.values}));
+  }
+  add_notices(notices, aliases);
+}
+
 std::vector<api::notice> notes_of(const api::node_status& s) {
   notice_list out;
   if (s.store && s.store->lone && s.store->factor_in_force > 1) {

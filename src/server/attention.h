@@ -27,4 +27,7 @@ void add_size_limit_note(std::uint64_t limit, const api::disk_status& disk,
                          std::vector<api::notice>& notes);
 std::vector<api::notice> config_notices(const config_state& state);
 
+// Adds an alias for each notice whose code was split off from a released code that still applies.
+void add_older_codes(std::vector<api::notice>& notices);
+
 }  // namespace oklog::node

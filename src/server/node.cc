@@ -28,6 +28,7 @@
 #include "oklog/env/repeat.h"
 #include "server/lost_node_report.h"
 #include "server/process_impl.h"
+#include "server/query_delay.h"
 #include "server/refused_pushes.h"
 
 namespace oklog::node {
@@ -345,9 +346,13 @@ env::awaitable<result<>> process::impl::start() {
   if (storer_) co_await storer_->roster().begin();
   co_await formats_->look();  // a node that is alone has them from its first line on
   if (columns_) co_await columns_->look();
+  documents_->warn_of_single_copies([this] { return has_other_nodes(); });
+  queries_->local.use_formats_check([this] { return documents_->caught_up(); });
+  links_.emplace(env_, members_);
   make_upkeep();
   for (const auto& f : *features_) f->start(loops_);
   add_routes();
+  delay_queries_until_caught_up(env_, *documents_, routes_);
   // A proxy sends a person's groups three times: in the token, in its own cookie, and in a header.
   if (!config_.oidc.issuer.empty()) limits_.head_bytes = access::authorization_bytes_max;
   server_ = std::make_unique<http::server>(env_, *api_, routes_, limits_, http_metrics_,
@@ -377,6 +382,7 @@ env::awaitable<result<>> process::impl::start() {
   if (config_.in.host_name) {
     loops_.spawn(env::every(env_.loop, host_name_every, [this] { return follow_host_name(); }));
   }
+  loops_.spawn(links_->run());
   loops_.spawn(status_->run());
   loops_.spawn(documents_->run());
   if (slices_) loops_.spawn(slices_->run());
@@ -424,6 +430,15 @@ env::awaitable<void> process::impl::hand_over(boot_time until) {
     if (std::ranges::none_of(members_.others(), takes)) break;
     co_await env_.loop.sleep(hand_over_step);
   }
+}
+
+// Nodes that are down count too. Only the roster can tell a stopped store from a removed one.
+bool process::impl::has_other_nodes() const {
+  const auto counts = [this](const cluster::member& m) {
+    return in_service(m) || took_records(m) || !storer_;
+  };
+  return !members_.doubt().empty() || std::ranges::any_of(members_.others(), counts) ||
+         (storer_ && storer_->roster().roster().counted().size() > 1);
 }
 
 bool process::impl::start_counted() const {
@@ -590,6 +605,8 @@ cluster::role role_of(const config& c) {
 void process::impl::make_upkeep() {
   status_reporter::parts parts;
   parts.members = &members_;
+  parts.links = &*links_;
+  parts.documents = documents_.get();
   parts.disk = &disk_;
   parts.denied = denied_;
   parts.tls = &tls_.files();

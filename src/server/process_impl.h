@@ -33,6 +33,7 @@
 #include "ports/port.h"
 #include "server/dismissal_keeper.h"
 #include "server/feature_set.h"
+#include "server/link_watch.h"
 #include "server/node.h"
 #include "server/slice_keeper.h"
 #include "server/status.h"
@@ -112,6 +113,7 @@ class process::impl {
   }
   void look_at_clock();
   env::awaitable<void> check_clock();
+  bool has_other_nodes() const;
   bool keeps_records() const;
   bool start_counted() const;
   env::awaitable<void> finish_pushes(boot_time until);
@@ -146,6 +148,7 @@ class process::impl {
   http::router otlp_routes_;  // The routes of the -ingest.otlp port.
   live_feed live_;
   membership members_;
+  std::optional<link_watch> links_;  // Set once the node has started to gossip.
   cluster_keys keys_;
   peer_caller caller_;
   authorizer authorizer_;

@@ -9,6 +9,7 @@
 #include "node/coverage/accounts.h"
 #include "node/coverage/own_gaps.h"
 #include "node/coverage/prediction.h"
+#include "node/documents/document_keeper.h"
 #include "node/ingest/label_gate.h"
 #include "node/intake/label_topics.h"
 #include "node/notices.h"
@@ -20,6 +21,7 @@
 #include "server/attention.h"
 #include "server/feature_set.h"
 #include "server/full_disk.h"
+#include "server/link_watch.h"
 #include "server/lost_node_report.h"
 #include "server/site_status.h"
 
@@ -35,10 +37,6 @@ constexpr duration leased_queue_patience = std::chrono::minutes(15);
 constexpr duration status_check_every = std::chrono::seconds(10);
 constexpr duration statuses_fresh_for = std::chrono::seconds(2);
 constexpr duration status_answer_wait = std::chrono::seconds(4);
-
-void add_notices(std::vector<api::notice>& to, const std::vector<api::notice>& more) {
-  to.insert(to.end(), more.begin(), more.end());
-}
 
 wall_time begin_of(std::uint64_t window) {
   return from_unix_ms(static_cast<std::int64_t>(window * window_ms));
@@ -179,7 +177,7 @@ api::node_status status_reporter::now() const {
   if (of_.st != nullptr) s.store = store_now();
   if (of_.repair != nullptr) s.share = of_.repair->share();
   const accounting who = accounts();
-  if (of_.st != nullptr) s.answers = expected_coverage(who, *of_.members, *of_.st, of_.in);
+  if (of_.st != nullptr) s.answers = coverage_now(who);
   s.attention = attention_of(s);
   explain_denied_files(of_.denied, s);
   s.notes = notes_of(s);
@@ -191,6 +189,7 @@ api::node_status status_reporter::now() const {
   add_deleted_files(s);
   add_differences(s);
   add_reports_of_parts(s);
+  add_notices(s.attention, of_.links->warnings());
   add_notices(s.attention, missing_member_notices(who));
   add_notices(s.attention, absent_factor_notices(who));
   if (of_.st != nullptr && !of_.members->sites().empty()) {
@@ -207,6 +206,7 @@ api::node_status status_reporter::now() const {
   remove_returned_nodes(who.roster, s.losses);
   api::add_loss_notices(s.losses, s.attention, s.notes);
   for (auto* notices : {&s.attention, &s.notes}) {
+    add_older_codes(*notices);
     for (api::notice& n : *notices)
       n.text = cluster::with_node_names(std::move(n.text), of_.members->all());
   }
@@ -335,6 +335,15 @@ accounting status_reporter::accounts() const {
   return who;
 }
 
+coverage status_reporter::coverage_now(const accounting& who) const {
+  coverage c = expected_coverage(who, *of_.members, *of_.st, of_.in, of_.links->failures());
+  // Queries wait for the documents at first, so a short delay does not affect their results.
+  if (checks_without_documents_ > 1 && !of_.documents->caught_up()) {
+    c.add_missing(missing_formats_gap(of_.members->self()));
+  }
+  return c;
+}
+
 void status_reporter::log_shortage() const {
   constexpr std::string_view what =
       "lines are staying in the ingesters' queues because too few stores are running";
@@ -355,10 +364,8 @@ void status_reporter::log_shortage() const {
 env::awaitable<void> status_reporter::check() {
   note_rates();
   note_queue();
-  if (of_.st != nullptr) {
-    const coverage c = expected_coverage(accounts(), *of_.members, *of_.st, of_.in);
-    coverage_.set(static_cast<double>(c.state));
-  }
+  checks_without_documents_ = of_.documents->caught_up() ? 0 : checks_without_documents_ + 1;
+  if (of_.st != nullptr) coverage_.set(static_cast<double>(coverage_now(accounts()).state));
   const bool few = of_.st != nullptr ? of_.st->stores().short_of_stores()
                                      : !shortage_of(of_.members->all()).consuming();
   const boot_time now = env_.clock.boot();

@@ -28,8 +28,10 @@
 
 namespace oklog::node {
 
+class document_keeper;
 class feature_set;
 class label_topics;
+class link_watch;
 class old_hours;
 class own_agent;
 
@@ -62,6 +64,8 @@ class status_reporter final : public api::status_service {
   // Parts that the node does not have are null. All must outlive the reporter.
   struct parts {
     const membership* members = nullptr;
+    const link_watch* links = nullptr;
+    const document_keeper* documents = nullptr;
     const disk_watch* disk = nullptr;
     const tls_files* tls = nullptr;
     const peer_clocks* clocks = nullptr;
@@ -102,6 +106,7 @@ class status_reporter final : public api::status_service {
   api::store_status store_now() const;
   store_shortage shortage() const;
   accounting accounts() const;
+  coverage coverage_now(const accounting& who) const;
   void log_shortage() const;
   double sender_errors() const;
   void note_rates();
@@ -125,6 +130,7 @@ class status_reporter final : public api::status_service {
   recent_growth taken_over_;
   recent_growth refused_;
   std::size_t damaged_in_queue_ = 0;  // The number of segments at the last check.
+  unsigned checks_without_documents_ = 0;
   double committed_ = 0;   // segments, at the last check
   boot_time queue_moved_;  // when the queue was last seen empty, or with a new commit
   std::optional<boot_time> log_shortage_at_;

@@ -247,11 +247,12 @@ ordered_json status_json(const cluster_status& s) {
   const node_statuses statuses = statuses_of(s);
   j["balance"] = balance_json(s, statuses);
   const api::status_verdict v = verdict_from(s, statuses);
-  j["attention"] = api::sentences_of(v);
+  ordered_json verdict = api::verdict_json(v);
+  j["attention"] = verdict["problems"];
   j["notes"] = ordered_json::array();
   for (const api::notice& note : v.notes) j["notes"].push_back(note.text);
   for (const api::notice& note : v.loss_notes) j["notes"].push_back(note.text);
-  j["verdict"] = api::verdict_json(v);
+  j["verdict"] = std::move(verdict);
   return j;
 }
 

@@ -389,6 +389,9 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"members_suspect",
      "{n} {n|node is|nodes are} not responding to the other nodes. Check that {n|it is|they are} "
      "running and reachable"},
+    {"peer_unreachable",
+     "requests between nodes fail because {nodes} cannot reach {node} at {api} ({reason}). Check "
+     "that the node is running, and that no firewall blocks this address"},
     {"member_dead", "node {id} at {api} is down",
      "Restart it. If its disk is permanently lost, run {command}"},
     {"member_needed", "node {id} at {api} is down",

@@ -149,6 +149,10 @@ struct notice {
   value_map values = {};
 };
 
+// A notice that has this value exists only for programs. The value is the code of another notice,
+// which tells people the same fact.
+inline constexpr const char* covered_by_key = "covered_by";
+
 struct node_status {
   std::string node;
   std::string role;

@@ -49,6 +49,8 @@ struct status_verdict {
   std::vector<notice> notes;             // These do not include `loss_notes`.
   std::vector<loss::entry> losses;       // The merged loss logs of all nodes.
   std::vector<notice> loss_notes;
+  // These warnings repeat the facts in `problems` under other codes, and are only for programs.
+  std::vector<notice> covered_warnings;
 };
 
 status_verdict verdict_of(std::vector<node_report> reports);

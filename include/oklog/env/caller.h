@@ -57,6 +57,8 @@ class caller {
   virtual awaitable<void> reload();
   // Records whether `peer` accepts TLS, as reported by another peer.
   virtual void hear_of_tls(const address& peer, bool does);
+  // Called if a response carries a warning for the user. The text comes from the server.
+  virtual void show_warning(std::string_view /*sentence*/) {}
 };
 
 // Returns true if the stream uses TLS or loopback, and is therefore safe from eavesdropping. Tokens

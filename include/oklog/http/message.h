@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,6 +15,8 @@
 namespace oklog::http {
 
 inline constexpr std::string_view plain_text = "text/plain; charset=utf-8";
+// A successful response has this header if the user should be warned about the request's effect.
+inline constexpr std::string_view warning_header = "X-Oklog-Warning";
 
 // One bit each, so that a route can hold a set of them. TRACE, CONNECT and anything unknown never
 // get as far as a request: they are answered with 405.
@@ -82,6 +85,8 @@ struct request {
   std::string_view port_name;  // Identifies the port that received it (see router::port_name()).
   bool http10 = false;
   access::principal_ptr who = access::anybody();  // never null
+  // Adds `warning_header` to the response. It is set only while the request's handler runs.
+  mutable std::function<void(std::string_view sentence)> warn = {};
 
   std::optional<std::string_view> header(std::string_view header_name) const {
     return find(headers, header_name);

@@ -101,6 +101,7 @@ class router {
   };
   match find(method m, std::string_view path) const;
   const std::vector<route>& routes() const { return routes_; }
+  std::vector<route>& routes() { return routes_; }
 
   // The name of the port that serves these routes. `name` must be a constant.
   void set_port_name(std::string_view name) { port_name_ = name; }

@@ -184,6 +184,13 @@ class membership {
   // Whether this node's clock is known to be wrong: senders had better go to others.
   bool clock_wrong() const { return clock_wrong_; }
   void set_clock_wrong(bool is) { clock_wrong_ = is; }
+  // Reports that a request to another node failed, so that the link to that node gets checked.
+  void report_failed_request(const ulid& id) const {
+    if (on_failed_request_) on_failed_request_(id);
+  }
+  void on_failed_request(std::function<void(const ulid&)> listener) {
+    on_failed_request_ = std::move(listener);
+  }
   cluster_hold hold() const { return hold_ ? hold_() : cluster_hold(); }
   void follow_hold(std::function<cluster_hold()> source) { hold_ = std::move(source); }
   // Returns the id by which agents recognise this cluster, or 0 if there is none yet.
@@ -219,6 +226,7 @@ class membership {
   std::map<ulid, std::string> sites_;
   bool stores_unannounced_ = false;
   std::function<cluster_hold()> hold_;
+  std::function<void(const ulid&)> on_failed_request_;
 };
 
 }  // namespace oklog::node

@@ -210,6 +210,7 @@ env::awaitable<result<>> roster_keeper::push(ulid peer, std::string api) {
 }
 
 void roster_keeper::report_failure(const ulid& peer, const std::string& api, const error& why) {
+  members_.report_failed_request(peer);
   env_.log.warn("cannot exchange rosters with another store",
                 {{"store", format(peer)}, {"api", api}, {"err", why.what}});
 }

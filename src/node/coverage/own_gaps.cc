@@ -6,6 +6,7 @@
 #include "node/coverage/prediction.h"
 #include "node/ingest/ingester.h"
 #include "node/store/storer.h"
+#include "oklog/cluster/node_name.h"
 
 namespace oklog::node {
 namespace {
@@ -86,9 +87,17 @@ void add_twin(const membership& members, boot_time now, coverage& covered) {
       "queried");
 }
 
+coverage_gap missing_formats_gap(const cluster::member& self) {
+  return {.kind = gap_kind::unknown_nodes,
+          .text = "node " + describe_member(self) +
+                  " has not received the cluster's custom log formats yet, so it may miss their "
+                  "fields. If this lasts, check the node's log",
+          .node = format(self.id)};
+}
+
 coverage expected_coverage(const accounting& who, const membership& members, storer& st,
-                           ingester* in) {
-  coverage c = predict_coverage(who, own_damage(st));
+                           ingester* in, const std::map<ulid, std::string>& unreachable) {
+  coverage c = predict_coverage(who, own_damage(st), unreachable);
   const std::size_t predicted = c.missing.size();
   if (!members.doubt().empty()) c.add_missing(gap_kind::unknown_nodes, members.doubt());
   add_twin(members, who.boot, c);

@@ -31,9 +31,12 @@ std::vector<std::string> own_damage(storer& st);
 // That another living node has this one's id.
 void add_twin(const membership& members, boot_time now, coverage& covered);
 
+// Describes the gap in results that use fields, while this node may be missing custom log formats.
+coverage_gap missing_formats_gap(const cluster::member& self);
+
 // What an answer of this node's store would cover now, as far as it knows without asking; `in`: the
 // same node's, or nullptr.
 coverage expected_coverage(const accounting& who, const membership& members, storer& st,
-                           ingester* in);
+                           ingester* in, const std::map<ulid, std::string>& unreachable = {});
 
 }  // namespace oklog::node

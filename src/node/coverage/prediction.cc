@@ -5,15 +5,26 @@
 
 #include "node/cluster/membership.h"
 #include "node/notices.h"
+#include "oklog/cluster/node_name.h"
 
 namespace oklog::node {
 
-coverage predict_coverage(const accounting& who, const std::vector<std::string>& own_damage) {
+coverage predict_coverage(const accounting& who, const std::vector<std::string>& own_damage,
+                          const std::map<ulid, std::string>& unreachable) {
   response_tally all;
   for (const cluster::member& m : who.members) {
     if (!in_service(m)) continue;
-    if (has_ingest(m.data.role)) all.expect_ingester(format(m.id), "");
-    if (has_store(m.data.role)) all.expect_store(format(m.id), "");
+    const std::string id = format(m.id);
+    const auto failure = unreachable.find(m.id);
+    const bool fails = failure != unreachable.end();
+    if (has_ingest(m.data.role)) {
+      all.expect_ingester(id, fails ? "ingester " + describe_member(m) : "");
+      if (fails) all.ingester_failed(id, failure->second);
+    }
+    if (has_store(m.data.role)) {
+      all.expect_store(id, fails ? "store " + describe_member(m) : "");
+      if (fails) all.store_failed(id, failure->second);
+    }
   }
   for (const std::string& why : own_damage) {
     all.store_failed(format(who.members.front().id), why, gap_kind::unreadable);
@@ -77,27 +88,31 @@ const cluster::member* running_at(const accounting& who, const std::string& addr
 }
 
 // Returns advice about a store whose replicas are being replaced. Waiting is usually enough.
-api::notice advice_on_gone(const accounting& who, const ulid& gone) {
-  const std::size_t down = down_stores(who).size();
-  if (may_hold_only_replica(who, gone)) {
-    return make_notice("only_copy_missing", {{"id", format(gone)},
-                                             {"n", std::to_string(down)},
-                                             {"command", accept_loss_command(gone)}});
-  }
-  const std::size_t running = who.roster.counted().size() - down;
+std::vector<api::notice> advice_on_gone(const accounting& who, const ulid& gone) {
+  const std::vector<ulid> down = down_stores(who);
+  const std::size_t running = who.roster.counted().size() - down.size();
   const unsigned wanted = who.roster.factor();
+  api::notice progress = make_notice("replacing_copies", {{"id", format(gone)}});
   if (running < wanted) {
-    return make_notice("cannot_replace_copies", {{"id", format(gone)},
-                                                 {"running", std::to_string(running)},
-                                                 {"wanted", std::to_string(wanted)},
-                                                 {"command", accept_loss_command(gone)}});
+    progress = make_notice("cannot_replace_copies", {{"id", format(gone)},
+                                                     {"running", std::to_string(running)},
+                                                     {"wanted", std::to_string(wanted)},
+                                                     {"command", accept_loss_command(gone)}});
   }
-  return make_notice("replacing_copies", {{"id", format(gone)}});
+  if (!may_hold_only_replica(who, gone)) return {progress};
+  const api::notice risk =
+      make_notice("only_copy_missing", {{"id", format(gone)},
+                                        {"n", std::to_string(down.size())},
+                                        {"command", accept_loss_command(gone)}});
+  std::vector<ulid> lost = down;
+  std::erase_if(lost, [&who](const ulid& id) { return !held_for_gone(who, id); });
+  if (running >= wanted && !others_hold_all(who.roster, lost)) return {risk};
+  return {risk, alias_of(risk, progress)};
 }
 
 // `why_absent` is the notice code to use if no more specific advice applies.
-api::notice advice(const accounting& who, const ulid& gone, const std::string& address,
-                   notice_code why_absent) {
+std::vector<api::notice> advice(const accounting& who, const ulid& gone, const std::string& address,
+                                notice_code why_absent) {
   const bool store_waits = who.roster.counts(gone) && !held_for_gone(who, gone);
   const auto owes = who.roster.ingesters().find(gone);
   const bool lines_wait = owes != who.roster.ingesters().end() && !owes->second.handed_over;
@@ -109,23 +124,25 @@ api::notice advice(const accounting& who, const ulid& gone, const std::string& a
       {"id", format(gone)},
       {"api", address},
       {"command", nothing_lost ? forget_command(gone) : accept_loss_command(gone)}};
-  const cluster::member* const successor = running_at(who, address);
-  if (successor == nullptr) {
-    return make_notice(needed ? notice_code("member_needed") : why_absent, std::move(values));
+  if (const cluster::member* const successor = running_at(who, address)) {
+    values.emplace("other", format(successor->id));
+    return {make_notice("member_replaced", std::move(values))};
   }
-  values.emplace("other", format(successor->id));
-  return make_notice("member_replaced", std::move(values));
+  const api::notice absence = make_notice(why_absent, values);
+  if (!needed) return {absence};
+  const api::notice risk = make_notice("member_needed", std::move(values));
+  return {risk, alias_of(risk, absence)};
 }
 
 // Returns advice about a node that stopped cleanly. Its records are safe but under-replicated.
-api::notice advice_on_stopped(const accounting& who, const cluster::member& m) {
+std::vector<api::notice> advice_on_stopped(const accounting& who, const cluster::member& m) {
   if (held_for_gone(who, m.id)) return advice_on_gone(who, m.id);
   if (may_hold_only_replica(who, m.id)) {
-    return advice(who, m.id, format(m.data.api()), "member_needed");
+    return advice(who, m.id, format(m.data.api()), "member_stopped");
   }
-  return make_notice(
+  return {make_notice(
       "member_stopped",
-      {{"id", format(m.id)}, {"api", format(m.data.api())}, {"command", forget_command(m.id)}});
+      {{"id", format(m.id)}, {"api", format(m.data.api())}, {"command", forget_command(m.id)}})};
 }
 
 // Returns advice about the old queue of a node that restarted with a different ingest directory.
@@ -149,16 +166,16 @@ std::vector<api::notice> missing_member_notices(const accounting& who) {
   for (const cluster::member& m : who.members) {
     if (in_service(m) || !missed(who.roster, m.id) || !named(m.id)) continue;
     if (!took_records(m)) {
-      notices.push_back(advice_on_stopped(who, m));
+      add_notices(notices, advice_on_stopped(who, m));
       continue;
     }
     const bool dead = m.state == cluster::state::dead;
     const notice_code why = dead ? notice_code("member_dead") : notice_code("member_kept_lines");
-    notices.push_back(advice(who, m.id, format(m.data.api()), why));
+    add_notices(notices, advice(who, m.id, format(m.data.api()), why));
   }
   for (const auto& [id, address] : forgotten(who)) {
     if (!named(id)) continue;
-    notices.push_back(advice(who, id, address, "member_not_seen"));
+    add_notices(notices, advice(who, id, address, "member_not_seen"));
   }
   for (const auto& [id, e] : who.roster.ingesters()) {
     const bool directory = e.queue_starts > 0 && !e.handed_over;
@@ -203,8 +220,10 @@ void explain_store_shortage(const accounting& who, std::vector<api::notice>& war
   const std::size_t stores = who.roster.counted().size();
   const bool has_enough = stores >= who.roster.factor();
   values["n"] = std::to_string(stores);
-  *shortage = make_notice(
+  const api::notice cause = make_notice(
       has_enough ? notice_code("stores_not_accepting") : notice_code("stores_needed"), values);
+  *shortage = alias_of(cause, *shortage);
+  warnings.insert(shortage, cause);
 }
 
 }  // namespace oklog::node

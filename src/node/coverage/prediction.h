@@ -7,9 +7,11 @@
 
 namespace oklog::node {
 
-// Predicts coverage, assuming that all running nodes return complete results. `own_damage`
-// describes any data that this node's store cannot read.
-coverage predict_coverage(const accounting& who, const std::vector<std::string>& own_damage = {});
+// Predicts coverage, assuming that all running nodes return complete results unless they are in
+// `unreachable`, which maps their IDs to errors. `own_damage` describes any data that this node's
+// store cannot read.
+coverage predict_coverage(const accounting& who, const std::vector<std::string>& own_damage = {},
+                          const std::map<ulid, std::string>& unreachable = {});
 
 // Returns a notice for each stopped node that queries would miss. The notice advises the operator
 // to start the node, forget it, accept the loss or wait.
@@ -19,7 +21,7 @@ std::vector<api::notice> missing_member_notices(const accounting& who);
 // The higher factor stays in effect until that store is removed from the roster.
 std::vector<api::notice> absent_factor_notices(const accounting& who);
 
-// If no store is missing, replaces the warning `too_few_stores` with one whose remedy applies.
+// If no store is missing, puts a warning whose remedy applies in place of `too_few_stores`.
 void explain_store_shortage(const accounting& who, std::vector<api::notice>& warnings);
 
 }  // namespace oklog::node

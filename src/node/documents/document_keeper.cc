@@ -176,6 +176,7 @@ env::awaitable<result<>> document_keeper::fetch_from(ulid from) {
 
 void document_keeper::report_failure(const ulid& peer, const std::string& /*api*/,
                                      const error& why) {
+  members_.report_failed_request(peer);
   env_.log.warn("cannot synchronize the cluster's configuration documents with another node",
                 {{"node", format(peer)}, {"err", why.what}});
 }
@@ -230,7 +231,7 @@ env::awaitable<result<document::edition>> document_keeper::write(const http::req
   };
   CO_TRY(co_await change(put));
   audit_change(by, of, done);
-  CO_TRY(co_await spread());
+  CO_TRY(co_await spread(by));
   co_return done;
 }
 
@@ -325,12 +326,19 @@ void document_keeper::audit_change(const http::request& by, const document::titl
 
 // Waits until three nodes have the change, or all live nodes if there are fewer. The timeout is
 // long enough for gossip to detect a node that has just failed.
-env::awaitable<result<>> document_keeper::spread() {
+env::awaitable<result<>> document_keeper::spread(const http::request& request) {
   exchanged_file::spread_rules rules;
   rules.peers = [this] { return others(); };
   rules.patience = spread_patience;
   rules.in_other_site = [this](const ulid& id) { return members_.in_other_site(id); };
   const exchanged_file::spread_outcome outcome = co_await file_.spread(rules);
+  const bool is_only_copy = outcome.enough_disks && outcome.saved.empty();
+  if (is_only_copy && request.warn && has_other_nodes_ && has_other_nodes_()) {
+    request.warn(
+        "only this node has saved the change, because it cannot reach the other nodes. They will "
+        "get the change when they reconnect, unless this node is lost first. Run `oklog status` "
+        "for details");
+  }
   co_return outcome.enough_disks;
 }
 

@@ -76,6 +76,11 @@ class document_keeper final : public api::document_service,
   }
   // Registers saved searches and dashboards. `upgraded` returns true if all nodes support them.
   void add_saved_kinds(std::function<bool()> upgraded);
+  // Makes write() warn the client if only this node has saved a change, although the cluster has
+  // other nodes.
+  void warn_of_single_copies(std::function<bool()> has_other_nodes) {
+    has_other_nodes_ = std::move(has_other_nodes);
+  }
   // Loads the documents from the data directory `dir`. `own` is this node's ID. A damaged file is
   // renamed, because other nodes have replicas. The node must not start if this fails.
   env::awaitable<result<>> open(std::string dir, ulid own);
@@ -149,7 +154,7 @@ class document_keeper final : public api::document_service,
   void report_failure(const ulid& peer, const std::string& api, const error& why) override;
   std::optional<duration> fixed_pause() const;
   env::awaitable<void> wait_until_caught_up();
-  env::awaitable<result<>> spread();
+  env::awaitable<result<>> spread(const http::request& request);
   void audit_change(const http::request& by, const document::title& of, const document::edition& e);
 
   env::environment env_;
@@ -158,6 +163,7 @@ class document_keeper final : public api::document_service,
   api::document_peer_client client_;
   std::map<std::string, kind_rules> kinds_;
   std::function<bool()> upgraded_;
+  std::function<bool()> has_other_nodes_;
   ulid own_;
   api::written_documents_ptr kept_;
   exchanged_file file_;  // file_.confirmed() lists the peers that have the same documents.

@@ -82,6 +82,7 @@ env::awaitable<void> cluster_answer::open() {
     sources_.all.clear();
   }
   snapshot_time_ = env_.clock.boot() - begun;
+  for (const auto& [id, reason] : silent_) members_.report_failed_request(id);
   decide_coverage(std::move(start));
   co_await ask_stores();
   // If another node has responded, its erasures have been compared with this node's.

@@ -68,6 +68,11 @@ class local_data final : public own_parts {
     formats_ = std::move(formats);
     formats_version_ = version;
   }
+  // `is_current` returns false while this node may be missing formats that other nodes have.
+  void use_formats_check(std::function<bool()> is_current) {
+    has_current_formats_ = std::move(is_current);
+  }
+  bool may_lack_formats() const { return has_current_formats_ && !has_current_formats_(); }
   const format_set& formats() const { return formats_; }
   std::uint64_t formats_version() const { return formats_version_; }
   data_searcher& searcher() { return *searcher_; }
@@ -94,6 +99,7 @@ class local_data final : public own_parts {
   std::optional<pinned_data> only_;
   note_source notes_;
   format_set formats_;
+  std::function<bool()> has_current_formats_;
   std::uint64_t formats_version_ = 0;
   day_cache remote_days_;
 };

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "node/coverage/own_gaps.h"
 #include "node/query/cluster_answer.h"
 #include "node/query/data_searcher.h"
 #include "oklog/env/task_group.h"
@@ -15,8 +16,8 @@ namespace {
 class timed_matches final : public match_source {
  public:
   timed_matches(std::unique_ptr<match_source> inner, std::shared_ptr<query_timer> timer,
-                shortcut_set plan)
-      : inner_(std::move(inner)), timer_(std::move(timer)), plan_(plan) {}
+                shortcut_set plan, std::optional<coverage_gap> gap)
+      : inner_(std::move(inner)), timer_(std::move(timer)), plan_(plan), gap_(std::move(gap)) {}
 
   env::awaitable<void> open() override {
     timer_->start();
@@ -59,15 +60,27 @@ class timed_matches final : public match_source {
     inner_->take_records(fn);
   }
   const time_histogram* pending_counts() const override { return inner_->pending_counts(); }
-  coverage answered() const override { return inner_->answered(); }
-  coverage covered() const override { return inner_->covered(); }
+  coverage answered() const override { return with_gap(inner_->answered()); }
+  coverage covered() const override { return with_gap(inner_->covered()); }
 
  private:
+  coverage with_gap(coverage c) const {
+    if (gap_) c.add_missing(*gap_);
+    return c;
+  }
+
   std::unique_ptr<match_source> inner_;
   std::shared_ptr<query_timer> timer_;
   const shortcut_set plan_;
+  const std::optional<coverage_gap> gap_;  // This gap was known before the search began.
   bool unreported_ = false;
 };
+
+// A caller that aggregates the matches or takes them as records may read any field.
+bool may_use_fields(const query& q, const match_form& form) {
+  if (q.extracted.formats().is_forced()) return false;
+  return !q.where.fields().empty() || (!q.count_only && !form.packer);
+}
 
 }  // namespace
 
@@ -87,6 +100,10 @@ std::unique_ptr<match_source> match_sources::read(const query& q, match_form for
   options.packer = form.packer;
   query_profile own;
   scan_plan(q, form.counts, options).report(own);
+  std::optional<coverage_gap> gap;
+  if (b == api::breadth::cluster && local_.may_lack_formats() && may_use_fields(q, form)) {
+    gap = missing_formats_gap(members_.self());
+  }
   std::unique_ptr<match_source> matches;
   // With one source there is nothing to merge, and the matches need not be copied.
   if (b == api::breadth::this_node || (local_.alone() && local_.can_read_directly(q))) {
@@ -94,7 +111,8 @@ std::unique_ptr<match_source> match_sources::read(const query& q, match_form for
   } else {
     matches = std::make_unique<cluster_answer>(env_, members_, q, std::move(form), memory, local_);
   }
-  return std::make_unique<timed_matches>(std::move(matches), std::move(timer), own.planned);
+  return std::make_unique<timed_matches>(std::move(matches), std::move(timer), own.planned,
+                                         std::move(gap));
 }
 
 env::awaitable<result<>> read_matches(match_source& matches, const match_source::taker& take,

@@ -190,6 +190,9 @@ void ingester_watch::failed(const std::string& address, const error& why) {
 
 void ingester_watch::note_failure(const std::string& address, ingester& at, const error& why) {
   if (why.code == errc::cancelled) return;
+  for (const cluster::member& m : members_.others()) {
+    if (in_service(m) && format(m.data.api()) == address) members_.report_failed_request(m.id);
+  }
   if (at.failures == 0) {
     env_.log.warn("cannot reach an ingester", {{"ingester", address}, {"err", why.what}});
   }

@@ -1,6 +1,7 @@
 // Reads and writes the cluster's documents. Each write includes the version that its author last saw, so that it
 // cannot silently overwrite another user's change.
 
+import { signal } from "@preact/signals";
 import { askOnce, getJson } from "./ask.ts";
 import { asText, entries, list, parseJson, part, text, time } from "./json.ts";
 import { lackOf, whoAsks } from "./login.ts";
@@ -75,6 +76,9 @@ export function removeDocument<K extends DocumentKind>(
   return sendChange(address(kind, name), how, token, (j) => readDocumentVersion(kind, j));
 }
 
+// Holds the node's warning about the latest change, if there was one. Each change sets a new object.
+export const changeWarning = signal({ sentence: "" });
+
 // Pass undefined as `token` if the change never needs an admin token. `read` extracts the document from a response.
 export async function sendChange<K extends DocumentKind = Kind>(
   url: string,
@@ -84,8 +88,8 @@ export async function sendChange<K extends DocumentKind = Kind>(
 ): Promise<SaveResult<K>> {
   try {
     const headers = { ...how.headers, Accept: `${problemJson}, */*`, ...(token && { Authorization: `Bearer ${token}` }) };
-    const signal = AbortSignal.timeout(timeoutMs);
-    const response = await fetchInSession(url, { ...how, headers, signal, cache: "no-store" });
+    const response = await fetchInSession(url, { ...how, headers, signal: AbortSignal.timeout(timeoutMs), cache: "no-store" });
+    if (response.ok) changeWarning.value = { sentence: response.headers.get("X-Oklog-Warning") ?? "" };
     if (response.ok) return { kind: "done", is: read(parseJson(await response.text())) };
     if (token !== undefined && (await lackOf(response))) return { kind: "token", shown: token !== "" };
     // The cookie for a token is read-only, so writes need a token. A 403 with a problem+json body rejects the

@@ -190,7 +190,7 @@ function worstAnswers(statuses: unknown[]): unknown {
 // Warnings that require starting a node are listed first, and warnings that the cluster resolves by itself are last.
 export const urgentCodes = [
   ...["member_dead", "member_needed", "member_kept_lines", "member_not_seen", "member_stopped", "only_copy_missing"],
-  ...["queue_changed", "queue_changed_node_down", "segments_missing", "clock_jumped"],
+  ...["queue_changed", "queue_changed_node_down", "segments_missing", "clock_jumped", "peer_unreachable"],
 ];
 export const selfHealingCodes = ["repairing", "verifying_replicas", "replacing_copies", "segments_damaged"];
 
@@ -223,8 +223,9 @@ function merged(statuses: unknown[], textsKey: string, codesKey: string): Notice
 // Pairs each message in `sentences` with the code at the same index in `codes`.
 function readNotices(sentences: unknown[], codes: unknown[]): Notice[] {
   return sentences.flatMap((sentence, i): Notice[] => {
-    if (typeof sentence !== "string") return [];
     const [code, given] = [text(codes[i], "code"), part(codes[i], "values")];
+    // A notice with `covered_by` only gives programs another code for a fact that is already listed.
+    if (typeof sentence !== "string" || text(given, "covered_by")) return [];
     const values = Object.fromEntries(Object.keys(given ?? {}).map((name) => [name, text(given, name)]));
     return [code ? { text: sentence, code, values } : { text: sentence }];
   });

@@ -1,9 +1,10 @@
 // Manages notices about a search, such as an incomplete result, a rejected query or a lost connection. There is at
 // most one notice per subject, so a new notice replaces the previous one.
 
-import { computed, effect, signal } from "@preact/signals";
+import { computed, effect, signal, untracked } from "@preact/signals";
 import { missingAccess } from "../node/ask.ts";
 import type { Outcome, Refused } from "../node/answer.ts";
+import { changeWarning } from "../node/documents.ts";
 import type { Coverage } from "../node/record.ts";
 import { said } from "../node/said.ts";
 import { ownWords } from "../node/search_refusals.ts";
@@ -102,6 +103,11 @@ export function sayBegun(): void {
 // If the user must sign in, that already explains the missing response, so the other notices are cleared.
 effect(() => {
   if (missingAccess.value) sayBegun();
+});
+
+effect(() => {
+  const { sentence } = changeWarning.value;
+  untracked(() => (sentence ? showNotice({ about: "change", level: "warning", text: said(sentence) }) : hideNotice("change")));
 });
 
 // Reports that a live stream was interrupted and is reconnecting.

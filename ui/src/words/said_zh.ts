@@ -87,6 +87,7 @@ export const noticesZh: Record<string, string> = {
   templates_turned_off: "位于 {api} 的 {id} 曾以 -store.columns on 启动，因此所有存储节点都将自由文本存为纯文本；如需按模板存储，请用 -store.columns all 重新启动它",
   templates_wait_for_store: "在位于 {api} 的 {id} 得知已启用模板之前，所有存储节点都将自由文本存为纯文本：请升级它，如果它已停止则启动它；如果它不再回来，请运行 `oklog forget {id}`",
   members_suspect: "{n} 个节点未响应；请确认它们正在运行且可以连接",
+  peer_unreachable: "节点之间的请求失败，因为 {nodes} 无法连接 {node}（{api}）：{reason}。请确认该节点正在运行，且没有防火墙阻止此地址",
   member_dead: "{id}（{api}）已离线：请重新启动；仅当其磁盘已彻底损坏时，才运行 {command}",
   member_needed: "{id}（{api}）已离线，且可能存有部分日志的唯一副本：请重新启动。移除该节点会丢失这些日志，仅当其磁盘已彻底损坏时，才运行 {command}",
   member_kept_lines: "{id}（{api}）在交出全部日志前已停止：请重新启动；仅当其磁盘已彻底损坏时，才运行 {command}",
@@ -500,6 +501,8 @@ export const saidZh: Record<string, string> = {
   "your token lists no groups. Configure the issuer to add them, or correct -oidc.groups-claim. The token has no claim named":
     "你的令牌未列出任何组：请让签发方添加，或更正 -oidc.groups-claim",
   "your session must be renewed. Open the web UI, and then try again": "会话需要续期。请打开网页界面后重试",
+  "only this node has saved the change, because it cannot reach the other nodes. They will get the change when they reconnect, unless this node is lost first. Run `oklog status` for details":
+    "只有此节点保存了该更改，因为它无法连接其他节点。其他节点重新连接后会收到该更改，除非此节点在此之前丢失。详情请运行 `oklog status`",
   "your session has ended. Sign in again": "会话已结束。请重新登录",
   "a change that is made with a session cookie needs the Origin and X-Oklog-Csrf headers": "使用会话 Cookie 进行修改时，需要 Origin 和 X-Oklog-Csrf 请求头",
   "the issuer omitted the groups from your token because you belong to too many. Configure it to include only the groups that are assigned to this application":

@@ -6,6 +6,7 @@
 #include "features/mcp/tools/responses.h"
 #include "features/mcp/tools/tool.h"
 #include "features/mcp/tools/untrusted_text.h"
+#include "oklog/api/status_api.h"
 
 namespace oklog::mcp {
 namespace {
@@ -52,7 +53,11 @@ std::string member_row(const json& member) {
 // Adds each warning only once, because nodes often report the same problem. Returns their number.
 std::size_t add_warning_rows(const json& status, tool_response& out) {
   if (const json& verdict = member_in(status, "verdict"); verdict.is_object()) {
-    const std::vector<std::string> all = texts_in(verdict, "problems");
+    std::vector<std::string> all = texts_in(verdict, "problems");
+    // The last entries may only give further codes for the problems before them.
+    for (const json& code : list_in(verdict, "problem_codes")) {
+      if (member_in(code, "values").contains(api::covered_by_key) && !all.empty()) all.pop_back();
+    }
     for (const auto& text : all) out.add_row("warning: " + shortened(text, warning_bytes_max).text);
     return all.size();
   }
