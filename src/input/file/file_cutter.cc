@@ -18,6 +18,10 @@ namespace oklog::input {
 namespace {
 
 constexpr std::size_t none = std::string_view::npos;
+// Container runtimes split long lines into parts of 8 or 16 KiB.
+constexpr std::size_t runtime_part_bytes_min = 8000;
+// An unfinished line stops blocking a container's other stream when that is this far ahead.
+constexpr std::uint64_t next_part_wait_ms = 5'000;
 
 // Returns the timestamp of the record at offset `at`, or 0 to use the current time.
 using dater = std::function<std::uint64_t(std::string_view record, std::size_t at)>;
@@ -363,12 +367,18 @@ class cutter {
 
   void cut_container(std::string_view text) {
     std::size_t end = end_of_lines(text);
-    if (end == 0 && !text.empty() && (rules_.last || text.size() >= rules_.line_bytes_max)) {
+    is_largest_read_ = text.size() >= container_span_bytes_max;
+    const bool cannot_wait =
+        is_largest_read_ || text.starts_with('\0') || (rules_.quiet && !rules_.has_more);
+    const bool is_long = text.size() >= rules_.line_bytes_max;
+    if (end == 0 && !text.empty() && (rules_.last || (is_long && cannot_wait))) {
       // Consume only a leading run of NUL bytes, because the line after it may end in the next
       // read.
       end = std::min(text[0] == '\0' ? text.find_first_not_of('\0') : none, text.size());
     }
     if (end == 0) return;
+    ahead_ = text.substr(end);
+    ahead_ = ahead_.substr(0, ahead_.rfind('\n') + 1);
     std::array<stream_text, 2> streams;
     for (std::size_t i = 0; i < streams.size(); ++i) {
       const std::uint64_t done = from_.ahead_stream == i + 1 ? from_.ahead : from_.offset;
@@ -406,17 +416,48 @@ class cutter {
     }
   }
 
+  // Continues the stream's only line with its parts in `ahead_`, and advances `end` past them.
+  // Returns true if the line is still open, although the other stream has long since moved on.
+  bool extend_line(std::uint8_t number, stream_text& s, std::uint64_t& end) const {
+    container_lines lines(format_);
+    std::string part_text;
+    std::uint64_t own_ms = s.marks.front().ms;
+    std::uint64_t latest_ms = 0;
+    for (std::string_view rest = ahead_; s.open && !rest.empty();) {
+      const std::size_t left = rest.size();
+      part_text.clear();
+      const container_part part = lines.take(rest, part_text);
+      end += left - rest.size();
+      latest_ms = part.ms;
+      if (part.stream != number + 1 || (part.ms == 0 && trim(part_text).empty())) continue;
+      own_ms = part.ms;
+      s.text->append(part_text);
+      s.open = part.goes_on;
+    }
+    if (!s.open) *s.text += '\n';
+    return s.open && latest_ms > own_ms + next_part_wait_ms;
+  }
+
   void take_stream(std::uint8_t number, std::uint64_t end, bool full,
                    std::array<stream_text, 2>& streams) {
     stream_text& s = streams[number];
+    const bool is_first = !s.marks.empty() && s.marks.front().place == from_.offset;
+    const bool extends = is_first && s.open && s.marks.size() == 1 && !ahead_.empty();
+    const bool is_abandoned = extends && extend_line(number, s, end);
+    const bool at_file_end = !rules_.has_more && (extends ? s.open : ahead_.empty());
     std::uint64_t done = std::max(end, s.done);
     // An unfinished record that fills the whole read must be sent, or it would block all progress.
-    full = full && !s.marks.empty() && s.marks.front().place == from_.offset;
+    full = is_first && (full || !ahead_.empty());
     begin_lines(number, std::string_view(*s.text).substr(0, s.text->rfind('\n') + 1));
-    take_rest(number, s);
+    const bool must_wait = at_file_end && !take_rest(number, s);
     if (s.open) {
-      if (rules_.quiet || rules_.last || (full && s.marks.size() == 1)) {
+      // The rest of a long line can stay in the program's output buffer during a pause.
+      const bool expects_rest = s.text->size() - s.marks.back().begin >= runtime_part_bytes_min;
+      const bool is_over =
+          at_file_end && (rules_.last || is_abandoned || (rules_.quiet && !expects_rest));
+      if ((is_over && !must_wait) || (is_largest_read_ && is_first && s.marks.size() == 1)) {
         *s.text += '\n';
+        out_.has_split_line = out_.has_split_line || expects_rest;
       } else {
         done = s.marks.back().place;
         s.text->resize(s.marks.back().begin);
@@ -425,6 +466,8 @@ class cutter {
     }
     std::vector<piece> pieces;
     const std::string_view text = *s.text;
+    if (text.size() > line_bytes_max_highest + 1)
+      out_.has_split_line = true;  // The sink splits it.
     const auto mark_of = [&](std::size_t at) {
       const auto behind =
           std::upper_bound(s.marks.begin(), s.marks.end(), at,
@@ -450,22 +493,24 @@ class cutter {
     out_.parts.push_back({std::move(pieces), static_cast<std::uint8_t>(number + 1), out_.after});
   }
 
-  // Completes the stream's last line and last record with text from the next file.
-  void take_rest(std::uint8_t number, stream_text& s) {
+  // Completes the stream's last line and last record with text from the next file. Returns false if
+  // they would be too much together with the earlier lines, which must therefore be sent first.
+  bool take_rest(std::uint8_t number, stream_text& s) {
     const bool may_go_on = s.open || (entries_.joins_lines() && !s.marks.empty());
-    if (!may_go_on || rules_.next.empty() || from_.taken[number] != 0) return;
+    if (!may_go_on || rules_.next.empty() || from_.taken[number] != 0) return true;
     std::string joined = *s.text;
     const std::map<std::size_t, std::uint64_t> ends = append_next(number, joined);
-    if (ends.empty()) return;
+    if (ends.empty()) return true;
     joined.resize(ends.rbegin()->first);
     std::size_t end = s.open ? ends.begin()->first : s.text->size();
     if (entries_.joins_lines()) end = end_of_record(joined, end, entries_);
     const auto place = ends.find(end);
     const bool too_much = end > sink::add_bytes_max && s.marks.size() > 1;
-    if (place == ends.end() || too_much) return;
+    if (place == ends.end() || too_much) return !too_much;
     *s.text = joined.substr(0, end);
     s.open = false;
     out_.after.taken[number] = place->second;
+    return true;
   }
 
   // Appends the stream's text from the next file. Returns a map from each line's end in `text` to
@@ -476,6 +521,7 @@ class cutter {
     std::string part_text;
     std::string_view next = rules_.next;
     while (next.find('\n') != none) {
+      if (!ends.empty() && rules_.next.size() - next.size() > rules_.line_bytes_max) break;
       part_text.clear();
       const container_part part = lines.read(take_until(next, '\n'), part_text);
       if (part.ms == 0) break;
@@ -504,6 +550,8 @@ class cutter {
   std::size_t examined_bytes_ = 0;    // The size of those lines.
   entry_starts entries_;              // The rule for those lines.
   std::vector<csv_rows::span> rows_;  // These are the CSV rows that find_rows() has joined.
+  std::string_view ahead_;  // A container log's complete lines after those that fit in one add().
+  bool is_largest_read_ = false;
 };
 
 }  // namespace

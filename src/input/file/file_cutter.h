@@ -25,6 +25,7 @@ struct cut_rules {
   bool quiet = false;
   // If true, no more text is expected, so a line without a line feed also counts as complete.
   bool last = false;
+  bool has_more = false;  // True if the file continues after the text.
   // The start of the log's next file, which may contain the end of an unfinished line or record.
   // Set only together with `quiet` or `last`.
   std::string_view next = {};
@@ -36,6 +37,10 @@ struct cut_rules {
   bool joins_by_format = false;           // If true, `starts` must be null or "auto".
   bool dates_by_format = false;
 };
+
+// The parts of a container's line are joined if they lie within this many bytes of the file. That
+// leaves space for JSON's escapes and for the other stream, even with the largest -ingest.max-line.
+inline constexpr std::size_t container_span_bytes_max = std::size_t{32} * 1024 * 1024;
 
 // A position in a file, without the file's identity.
 struct cut_position {
@@ -59,11 +64,12 @@ struct cut_text {
   cut_position after;            // Includes any text that was skipped after the last part.
   std::deque<std::string> made;  // Owns the decoded text that the pieces point into.
   bool has_unclosed_quote = false;
+  bool has_split_line = false;       // True if a container's line could not be kept in one record.
   by_stream<stream_format> formats;  // The log formats of the parts, and at `after`.
 };
 
 // `text` is the file's content from `from.offset`, and the pieces point into it. Its size is at
-// most sink::add_bytes_max (half that for UTF-16), unless a shorter read contained no line feed.
+// most sink::add_bytes_max (half that for UTF-16), unless a shorter read had no complete line.
 cut_text cut_lines(std::string_view text, const cut_position& from, file_format format,
                    const cut_rules& rules);
 

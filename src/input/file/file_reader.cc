@@ -168,7 +168,20 @@ class reader {
       if (!full_ || size >= most) break;
     }
     // Either a line is very long, or the only remaining record may continue in the next file.
-    return full_ || order_.next ? cut(line_bytes_max) : result<>();
+    if (!full_ && !order_.next) return {};
+    TRY(cut(line_bytes_max));
+    if (!is_container()) return {};
+    // The parts of a container's line take more space than its text.
+    for (std::size_t size = line_bytes_max; stuck() && full_ && size < container_span_bytes_max;) {
+      size = std::min(4 * size, container_span_bytes_max);
+      TRY(cut(size));
+      std::string().swap(out_.buffer);  // It is too large to reuse, and no piece points into it.
+    }
+    return {};
+  }
+
+  bool is_container() const {
+    return state_.format == file_format::docker || state_.format == file_format::cri;
   }
 
   // Returns nullopt if a header may still be written. Uses a separate buffer, because the pieces
@@ -323,12 +336,14 @@ class reader {
     if (text.packed() && size >= line_bytes_max && news.ends_with(nul_run)) rules.last = true;
     if (news.size() < rules.skip[0]) rules.skip = {};  // The file has been truncated.
     if (order_.columns || order_.fields_lines) stop_before_fields_line(news, rules);
-    const bool ends = !full_ && (rules.quiet || rules.last) && news.size() <= sink::add_bytes_max;
+    const bool ends = !full_ && (rules.quiet || rules.last) &&
+                      (is_container() || news.size() <= sink::add_bytes_max);
     if (ends && order_.next) next_ = beginning_of(*order_.next);
     rules.next = next_;
     TRY_LET(rules.csv, find_csv_layout(news));
     TRY_LET(cut_text lines, cut_dated(news, rules));
     out_.unclosed_quote = lines.has_unclosed_quote;
+    out_.split_line = lines.has_split_line;
     if (!is_wide(state_.format)) {
       out_.cr_lines = dates_itself() && has_cr_lines(news);
     } else if (lines.parts.empty() || lines.after.within_line) {
@@ -385,6 +400,7 @@ class reader {
     cut_rules rules;
     rules.starts = order_.starts.get();
     rules.line_bytes_max = line_bytes_max;
+    rules.has_more = full_;
     rules.skip = skip_;
     rules.formats = state_.log_formats;
     rules.formats[0].update(order_.formats);
@@ -404,7 +420,8 @@ class reader {
     const auto opened = open_known(fs_, order_.within, next);
     if (!opened) return {};
     std::string buffer;
-    const auto first = opened->text->load(0, line_bytes_max, buffer);
+    const std::size_t size = is_container() ? container_span_bytes_max / 4 : line_bytes_max;
+    const auto first = opened->text->load(0, size, buffer);
     // The file may have been truncated since it was found.
     if (!first || (next.head.bytes > 0 && !next.head.fits(first->substr(0, next.head.bytes)))) {
       return {};

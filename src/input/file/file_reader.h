@@ -82,6 +82,7 @@ struct file_reading {
   std::string problem;          // `why` without its advice. Empty if `why` has no advice.
   bool unclear_dates = false;   // True if the day and month are ambiguous, as in 03/04/2026.
   bool unclosed_quote = false;  // True if a CSV row has a quote that is never closed.
+  bool split_line = false;      // True if a container's line could not be kept in one record.
   bool cr_lines = false;        // True if lines end in a carriage return without a line feed.
   env::file_facts facts;
   // The offset at which the file's reserved space begins (see file_zeros.h), if the read reached

@@ -155,6 +155,7 @@ void file_input::impl::report_misread(const followed_file& f, const file_reading
   if (reading.unclosed_quote && is_new("quote")) {
     report("input_quote_unclosed", f.rule, {.subject = f.path});
   }
+  if (reading.split_line) report("input_line_split", f.rule, {.subject = f.state->source});
   if (reading.cr_lines && is_new("line ends"))
     report("input_cr_lines", f.rule, {.subject = f.path});
 }

@@ -89,7 +89,8 @@ bool is_binary(std::string_view head) {
   for (std::size_t i = 1; i < head.size(); ++i) {
     runs += head[i] == '\0' && head[i - 1] != '\0' && head[i - 1] != '\n' ? 1 : 0;
   }
-  return runs > 1;
+  // A container may print NUL bytes, which the CRI format does not escape.
+  return runs > 1 && first_wrapper_in(head) == file_format::plain;
 }
 
 }  // namespace
@@ -101,18 +102,21 @@ result<std::unique_ptr<file_text>> open_text(std::shared_ptr<env::file> file) {
   std::unique_ptr<file_text> text;
   switch (grep::packing_of(head)) {
     case grep::packing::gzip:
-    case grep::packing::zstd:
+    case grep::packing::zstd: {
       text = std::make_unique<packed_text>(std::move(file));
+      const auto unpacked =
+          text->load(0, grep::packing_bytes, head);  // A later read reports errors.
+      if (unpacked && is_binary(*unpacked)) {
+        return fail(errc::invalid, "the file does not contain text");
+      }
       break;
+    }
     case grep::packing::other: {
       const auto refused = grep::unpack(grep::make_file_input(std::move(file)));
       return refused ? fail(errc::invalid, "the file does not contain text") : refused.error();
     }
     case grep::packing::plain:
-      // A container may print NUL bytes, which the CRI format does not escape.
-      if (is_binary(head) && first_wrapper_in(head) == file_format::plain) {
-        return fail(errc::invalid, "the file does not contain text");
-      }
+      if (is_binary(head)) return fail(errc::invalid, "the file does not contain text");
       [[fallthrough]];
     case grep::packing::utf16:
       text = std::make_unique<plain_text>(std::move(file));
