@@ -20,6 +20,9 @@ class memory_input final : public decode::byte_input {
   std::string_view text_;
 };
 
+// Returns null unless `packing` names a format that can be decompressed as a stream.
+std::unique_ptr<decode::byte_input> open_packed(std::string_view packing, std::string_view packed);
+
 // Reads all remaining input. Fails with errc::no_space if it exceeds `bytes_max`.
 result<std::string> read_whole(decode::byte_input& from, std::uint64_t bytes_max);
 

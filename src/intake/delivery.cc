@@ -95,6 +95,8 @@ std::uint32_t delivery::open_stream(std::vector<label> labels) {
   s.keyed = xxh3_64(name) & ulid::stream_max;
   s.any_sender = xxh3_64(name.substr(sender_size)) & ulid::stream_max;
   s.sequential = xxh3_64(name, terms_.salt) & ulid::stream_max;
+  s.since_ms = terms_.since_ms;
+  if (terms_.topic_since_ms) s.since_ms = std::max(s.since_ms, terms_.topic_since_ms(s.topic));
   s.labels = std::make_shared<const label_set>(std::move(set));
   streams_.push_back(std::move(s));
   return n;
@@ -108,7 +110,7 @@ void delivery::note_cut_label(std::string_view name) {
 std::uint64_t delivery::date(std::uint64_t ns) {
   if (ns == 0) return terms_.now_ms;
   const std::uint64_t ms = ns / ns_per_ms;
-  if (ms >= terms_.since_ms && ms <= terms_.latest_ms) return ms;
+  if (ms >= streams_[*stream_].since_ms && ms <= terms_.latest_ms) return ms;
   ++redated_;
   return terms_.now_ms;
 }
@@ -151,9 +153,11 @@ void delivery::add(std::string_view text, std::uint64_t ns, std::string_view id,
   taken_.push_back(e);
 }
 
-void delivery::refuse(std::string why) {
-  if (!too_many_faults()) faults_.push_back({entries_, std::move(why)});
-  ++entries_;
+void delivery::refuse(std::string why, std::uint64_t count) {
+  if (too_many_faults()) faults_.pop_back();  // The last fault is the one that the status shows.
+  faults_.push_back({entries_, std::move(why)});
+  entries_ += count;
+  refused_ += count;
 }
 
 withheld_entries delivery::keep_topics(const std::function<bool(std::string_view)>& wanted) {
@@ -206,14 +210,21 @@ std::uint32_t delivery::records_of(const entry& e) const {
   return static_cast<std::uint32_t>((e.size - 1) / terms_.line_bytes_max + 1);
 }
 
+std::uint64_t delivery::record_count() const {
+  std::uint64_t records = 0;
+  for (const entry& e : taken_) records += records_of(e);
+  return records;
+}
+
 // Returns the first of the request's consecutive sequence numbers. A request without a key reserves
 // them from the counter.
 std::uint64_t delivery::first_sequence(std::optional<std::uint64_t> keyed) const {
+  // The upper half of the sequence numbers leaves space for the later pieces.
+  if (keyed && piece_offset_) return 1 + *keyed % (ulid::seq_max / 2) + *piece_offset_;
   // Fewer bits of the key are enough if the timestamps also tell requests apart. The IDs of these
   // requests must not change, because a retry may reach a node that runs another version.
   if (keyed && (has_varied_fine_times() || keeps_fine_times_)) return *keyed << place_bits;
-  std::uint64_t records = 0;
-  for (const entry& e : taken_) records += records_of(e);
+  const std::uint64_t records = record_count();
   if (keyed) return 1 + *keyed % (ulid::seq_max - records);
   const std::uint64_t before = terms_.numbered != nullptr ? terms_.numbered->fetch_add(records) : 0;
   return (std::uint64_t{1} << place_bits) + before;
@@ -240,9 +251,9 @@ std::vector<std::uint64_t> delivery::fine_sequences(std::optional<std::uint64_t>
 // REQUIRES: has_repeatable_replacement(e), and the earlier entries already have their IDs.
 ulid delivery::take_replaced_id(const entry& e, std::uint64_t stream_id,
                                 std::uint64_t request_key) {
-  const auto timestamp = [this](std::uint64_t newest_kept_ms) {
+  const auto timestamp = [this, &e](std::uint64_t newest_kept_ms) {
     // With a very short retention period, the start of the minute may already have expired.
-    const std::uint64_t earliest = std::min(terms_.since_ms, terms_.now_ms);
+    const std::uint64_t earliest = std::min(streams_[e.stream].since_ms, terms_.now_ms);
     return std::max(replacement_ms(first_arrival_ms_, newest_kept_ms), earliest);
   };
   if (e.id != 0) {
@@ -250,8 +261,9 @@ ulid delivery::take_replaced_id(const entry& e, std::uint64_t stream_id,
   }
   stream& of = streams_[e.stream];
   if (!of.next_replaced) {
+    const std::uint64_t hash = request_key + piece_offset_.value_or(0);
     of.next_replaced = first_replaced_id(
-        {timestamp(of.newest_kept_ms), of.first_replaced_ns, !fine_, stream_id, request_key});
+        {timestamp(of.newest_kept_ms), of.first_replaced_ns, !fine_, stream_id, hash});
   }
   const ulid id = *of.next_replaced;
   of.next_replaced = ulid::make(id.ms(), id.stream(), id.seq() + records_of(e));

@@ -12,7 +12,9 @@
 #include "intake/date_fields.h"
 #include "intake/fluent_members.h"
 #include "intake/fluent_otlp.h"
+#include "oklog/base/ascii.h"
 #include "oklog/base/result.h"
+#include "oklog/base/size_text.h"
 #include "oklog/intake/delivery.h"
 #include "oklog/intake/logfmt.h"
 #include "oklog/intake/msgpack.h"
@@ -207,8 +209,13 @@ result<fluent_record> read_fluent_record(std::string_view map, std::uint64_t ns,
 }
 
 constexpr std::string_view no_entry = "an entry does not have the form [time, record]";
-// Fluent Bit marks the start and end of a group of records with timestamps of at least this value.
-constexpr std::uint64_t group_seconds = 0xfffffffe;
+// Fluent Bit marks the start and end of a group of records with these two timestamps.
+constexpr std::uint64_t group_start_seconds = 0xffffffff;
+constexpr std::uint64_t group_end_seconds = 0xfffffffe;
+
+bool is_group_marker(std::uint64_t ns) {
+  return ns / ns_per_second == group_start_seconds || ns / ns_per_second == group_end_seconds;
+}
 
 error no_fluent_message(std::string_view why) {
   return fail(errc::invalid, "not a Fluent Forward message: " + std::string(why));
@@ -226,7 +233,10 @@ result<> read_options(msgpack_reader& from, fluent_message& m) {
     if (name.is_text("chunk") && value.is_text()) m.chunk = value.text;
     if (name.is_text("fluent_signal")) m.logs = value.number == 0;
     const bool packed = name.is_text("compressed") && value.is_text() && !value.is_text("text");
-    if (packed) m.packing = value.text;
+    if (packed && m.is == fluent_message::mode::packed) m.packing = fold_ascii(value.text);
+    if (name.is_text("size") && value.is == kind::natural) {
+      m.size = std::min<std::uint64_t>(value.number, UINT32_MAX);
+    }
   }
   return {};
 }
@@ -244,31 +254,44 @@ class fluent_decoder {
                  delivery& to)
       : m_(m), now_(now), from_(from), to_(to), otlp_(to) {}
 
-  void add_entries(std::string_view entries) {
+  fluent_decoding add_entries(std::string_view entries) {
     msgpack_reader from(entries);
-    while (!from.at_end() && !to_.too_many_faults()) {
+    for (std::uint64_t count = 0; !from.at_end(); ++count) {
+      const std::size_t begin = from.at();
       const auto entry = from.next_whole();
-      if (!entry) {
-        to_.refuse("the entries after this one cannot be read: " + entry.error().what);
-        return;
-      }
+      if (!entry) return refuse_rest(entries.substr(begin), count);
       add_entry(*entry);
     }
+    return fluent_decoding::complete;
   }
   void add_record(msgpack_reader& from) {
     const auto time = read_time(from);
     const auto record = from.next_whole();
     if (!time || !record) {
       to_.refuse(std::string(no_entry));
-    } else if (*time / ns_per_second >= group_seconds) {
-      otlp_.set_group(*record);
+    } else if (is_group_marker(*time)) {
+      set_group(*record);
       to_.skip();
     } else {
       add(*record, *time);
     }
   }
+  void set_group(std::string_view marker) {
+    otlp_.set_group(marker);
+    group_ = marker;
+  }
+  std::string_view group() const { return group_; }
 
  private:
+  fluent_decoding refuse_rest(std::string_view rest, std::uint64_t entries_before) {
+    const bool is_truncated = msgpack_end(UINT64_MAX).find(rest).has_value();
+    const result<> checked =
+        is_truncated ? m_.check_truncated(entries_before) : damaged_chunk("not valid MessagePack");
+    to_.refuse(checked ? std::string(truncated_entry_text) : checked.error().what,
+               m_.entries_after(entries_before));
+    return checked ? fluent_decoding::complete : fluent_decoding::unreadable;
+  }
+
   void add_entry(std::string_view entry) {
     msgpack_reader from(entry);
     const auto head = from.next();
@@ -332,6 +355,7 @@ class fluent_decoder {
   delivery& to_;
   fluent_otlp otlp_;
   std::string_view metadata_;  // The metadata of the current entry, or empty if it has none.
+  std::string_view group_;
 };
 
 }  // namespace
@@ -380,6 +404,10 @@ result<fluent_message> read_fluent(std::string_view message) {
     m.entries = std::string_view(second.data(), second.size() + record.size());
   }
   TRY(read_options(from, m));
+  // Some senders compress their entries without setting the option.
+  if (m.is == fluent_message::mode::packed && m.packing.empty()) {
+    m.packing = packing_of("", m.entries);
+  }
   return m;
 }
 
@@ -391,27 +419,59 @@ void add_parts(std::vector<fluent_line> lines, delivery& to) {
   }
 }
 
-void decode_fluent(const fluent_message& m, const fluent_arrival& now, fluent_sender& from,
-                   delivery& to) {
-  if (m.is == fluent_message::mode::nothing) return;
+std::string oversized_entry_text(std::uint64_t bytes_max) {
+  return "a single entry exceeds " + limit_text(bytes_max) +
+         ". Make the program log smaller entries";
+}
+
+error damaged_chunk(std::string_view cause) {
+  return fail(errc::invalid, "the chunk is damaged (" + std::string(cause) +
+                                 "). If the sender keeps retrying it, move the chunk out of the "
+                                 "sender's buffer directory");
+}
+
+result<> fluent_message::check_truncated(std::uint64_t count) const {
+  if (entries_after(count) == 1) return {};
+  return damaged_chunk("it has fewer entries than it announces");
+}
+
+fluent_decoding decode_fluent(const fluent_message& m, const fluent_arrival& now,
+                              fluent_sender& from, delivery& to) {
+  if (m.is == fluent_message::mode::nothing) return fluent_decoding::complete;
   if (!m.logs) {
     to.refuse("the message contains metrics or traces, but oklog stores only logs");
-    return;
+    return fluent_decoding::complete;
   }
   // A sender that waits for an ack sends nothing more, so do not wait for the rest of split lines.
   fluent_sender own;
   fluent_decoder decoder(m, now, m.chunk.empty() ? from : own, to);
-  if (m.is == fluent_message::mode::message) {
+  const bool is_large = m.entries.size() > fluent_whole_bytes_max;
+  fluent_decoding outcome = fluent_decoding::complete;
+  if (m.is == fluent_message::mode::message && is_large) {
+    to.refuse(oversized_entry_text(fluent_whole_bytes_max));
+  } else if (m.is == fluent_message::mode::message) {
     msgpack_reader record(m.entries);
     decoder.add_record(record);
+  } else if (is_large) {
+    return fluent_decoding::needs_pieces;
   } else if (m.packing.empty()) {
-    decoder.add_entries(m.entries);
+    outcome = decoder.add_entries(m.entries);
   } else {
-    const auto entries = unpack(m.packing, m.entries, fluent_unpacked_bytes_max);
-    if (entries) decoder.add_entries(*entries);
-    if (!entries) to.refuse(entries.error().what);
+    const auto entries = unpack(m.packing, m.entries, fluent_whole_bytes_max);
+    if (!entries) return fluent_decoding::needs_pieces;
+    outcome = decoder.add_entries(*entries);
   }
   add_parts(own.parts.take_all(), to);
+  return outcome;
+}
+
+void decode_fluent_piece(const fluent_message& m, std::string_view entries,
+                         const fluent_arrival& now, fluent_sender& from, std::string& group,
+                         delivery& to) {
+  fluent_decoder decoder(m, now, from, to);
+  if (!group.empty()) decoder.set_group(group);
+  decoder.add_entries(entries);
+  group = std::string(decoder.group());
 }
 
 }  // namespace oklog::intake

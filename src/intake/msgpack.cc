@@ -239,6 +239,12 @@ result<std::optional<std::size_t>> msgpack_end::find(std::string_view bytes) {
   return std::optional<std::size_t>(at_);
 }
 
+std::size_t msgpack_end::drop_scanned(std::size_t available) {
+  const std::size_t scanned = std::min<std::uint64_t>(at_, available);
+  at_ -= scanned;
+  return scanned;
+}
+
 result<msgpack_value> msgpack_reader::next() {
   if (at_end()) return fail(errc::invalid, "the message is truncated");
   auto head = read_head(bytes_.substr(at_));

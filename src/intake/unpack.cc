@@ -25,22 +25,6 @@ error exceeds_unpacked_limit(std::uint64_t bytes_max) {
               "the body is too large after decompression; the limit is " + limit_text(bytes_max));
 }
 
-std::unique_ptr<decode::byte_input> open_packed(std::string_view packing, std::string_view packed) {
-  auto from = std::make_unique<memory_input>(packed);
-  if (packing == "gzip" || packing == "x-gzip") return decode::make_gzip_decoder(std::move(from));
-  if (packing == "zstd") {
-    return grep::make_zstd_decoder(std::move(from), grep::columnar_blocks::refuse);
-  }
-  if (packing == "deflate" || packing == "zlib") {
-    return decode::make_deflate_decoder(std::move(from));
-  }
-  if (packing == "lz4") return make_lz4_decoder(packed);
-  // Many clients declare "snappy" but send the framed format.
-  const bool frames = packing == "snappy" && packed.starts_with(snappy_magic);
-  if (frames || packing == "x-snappy-framed") return make_snappy_decoder(packed);
-  return nullptr;
-}
-
 bool has_zlib_header(std::string_view body) {
   return body.size() >= 2 && (body[0] & 0x0f) == 8 &&
          (static_cast<unsigned char>(body[0]) * 256 + static_cast<unsigned char>(body[1])) % 31 ==
@@ -59,6 +43,22 @@ result<std::string> unpack_snappy(std::string_view packed, std::uint64_t bytes_m
 }
 
 }  // namespace
+
+std::unique_ptr<decode::byte_input> open_packed(std::string_view packing, std::string_view packed) {
+  auto from = std::make_unique<memory_input>(packed);
+  if (packing == "gzip" || packing == "x-gzip") return decode::make_gzip_decoder(std::move(from));
+  if (packing == "zstd") {
+    return grep::make_zstd_decoder(std::move(from), grep::columnar_blocks::refuse);
+  }
+  if (packing == "deflate" || packing == "zlib") {
+    return decode::make_deflate_decoder(std::move(from));
+  }
+  if (packing == "lz4") return make_lz4_decoder(packed);
+  // Many clients declare "snappy" but send the framed format.
+  const bool frames = packing == "snappy" && packed.starts_with(snappy_magic);
+  if (frames || packing == "x-snappy-framed") return make_snappy_decoder(packed);
+  return nullptr;
+}
 
 std::string packing_of(std::string_view encoding, std::string_view body) {
   std::string name = fold_ascii(encoding);

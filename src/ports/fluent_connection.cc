@@ -5,8 +5,10 @@
 #include <utility>
 
 #include "oklog/access/shared_key.h"
+#include "oklog/base/size_text.h"
 #include "oklog/base/text.h"
 #include "oklog/env/task_group.h"
+#include "oklog/intake/fluent_pieces.h"
 #include "oklog/intake/proxy_header.h"
 #include "ports/fluent_greeting.h"
 
@@ -15,14 +17,20 @@ namespace {
 
 constexpr std::size_t fluent_read_bytes = 64ULL * 1024;
 constexpr std::size_t fluent_turn_bytes_max = 1024ULL * 1024;  // The most to read before parsing.
-constexpr std::uint64_t message_bytes_max = 64ULL * 1024 * 1024;
+// This is the default limit of Fluentd's file buffer. The tag and the options are in addition.
+constexpr std::uint64_t chunk_bytes_max = 256ULL * 1024 * 1024;
+constexpr std::uint64_t message_bytes_max = chunk_bytes_max + 64ULL * 1024;
+// Only one message at a time may exceed this size, either as it is sent or after decompression.
+constexpr std::uint64_t huge_bytes = intake::fluent_whole_bytes_max;
+constexpr std::uint64_t json_bytes_max = huge_bytes;  // JSON must be converted as a whole.
+constexpr std::size_t stored_chunks_max = 1000;
 // To limit memory use, at most `places` messages that are compressed or larger than this are
 // processed at the same time.
 constexpr std::size_t small_bytes_max = 2ULL * 1024 * 1024;
 constexpr unsigned places = 4;
 // Smaller input is decoded on the event loop instead of the thread pool.
 constexpr std::size_t decoded_here_bytes_max = 32ULL * 1024;
-constexpr duration message_wait = std::chrono::minutes(5);  // The time limit to receive a message.
+constexpr duration message_wait = std::chrono::minutes(5);  // The time to receive each 64 MiB.
 constexpr duration idle_wait = std::chrono::hours(24);      // Some containers log only rarely.
 constexpr duration ack_wait = std::chrono::minutes(1);      // The time limit to write an ack.
 
@@ -40,20 +48,38 @@ bool is_packed(const intake::fluent_message& m) {
   return !m.packing.empty();
 }
 
+bool needs_own_delivery(const intake::fluent_message& m) {
+  return !m.chunk.empty() || is_packed(m) || m.entries.size() > huge_bytes;
+}
+
+error with_size_advice(error cause, bool is_json) {
+  if (cause.code != errc::no_space) return cause;
+  if (is_json) return fail(cause.code, cause.what + ". Send smaller messages, or use MessagePack");
+  return fail(cause.code, "the chunk exceeds " + limit_text(chunk_bytes_max) + ". " +
+                              std::string(intake::smaller_chunks_advice));
+}
+
 }  // namespace
 
-// Messages that are stored as one delivery. A message that requests an ack gets its own delivery.
+// Messages that are stored as one delivery, or one piece of a message.
 struct decoded_messages {
   intake::delivery_options terms;
   std::vector<intake::fluent_message> from;
   intake::fluent_arrival now;
   std::optional<intake::delivery> all;
   std::optional<std::uint64_t> arrival_key = {};
+  intake::fluent_decoding outcome = intake::fluent_decoding::complete;  // That of the last message.
 
   void run(intake::fluent_sender& sender) {
     all.emplace(std::move(terms));
     all->set_key(from.front().chunk);
-    for (const intake::fluent_message& m : from) intake::decode_fluent(m, now, sender, *all);
+    for (const auto& m : from) outcome = intake::decode_fluent(m, now, sender, *all);
+    arrival_key = all->arrival_key();
+  }
+  void run(intake::fluent_pieces& pieces) {
+    all.emplace(std::move(terms));
+    all->set_key(from.front().chunk);
+    pieces.decode_next(now, *all);
     arrival_key = all->arrival_key();
   }
   bool is_small() const {
@@ -95,7 +121,8 @@ env::awaitable<bool> fluent_connection::run() {
     if (who_ && trim_right(held_, " \t\r\n").size() > used_) noted_.note_cut_off();
     co_return end.has_value();
   }
-  noted_.refuse(end.error().what);
+  shared_.to.book().note_refused(shared_.input, noted_.id(), end.error().what, rejection::whole,
+                                 rejected_lines_);
   if (const auto times = shared_.complaints.note(env_.clock.boot())) {
     env_.log.warn(
         "closed the connection of a Fluent Forward client",
@@ -124,7 +151,7 @@ env::awaitable<result<>> fluent_connection::serve() {
         co_return fail(errc::invalid, "only syslog and GELF ports accept the PROXY protocol");
       }
       CO_TRY(admit());
-      if (intake::is_fluent_json(held_)) json_end_.emplace(message_bytes_max);
+      if (intake::is_fluent_json(held_)) json_end_.emplace(json_bytes_max);
     }
     auto taking = take_messages();
     CO_TRY(co_await std::move(taking));
@@ -242,7 +269,7 @@ env::awaitable<result<>> fluent_connection::until_readable() {
   if (held_.empty()) std::string().swap(held_);  // Thousands may be idle, so free the buffer.
   while (true) {
     duration patience = idle_wait;
-    if (!held_.empty()) patience = message_wait - (env_.clock.boot() - begun_);
+    if (!held_.empty()) patience = message_time_left();
     if (!sender_.parts.empty()) patience = std::min(patience, intake::fluent_parts::patience);
     if (has_place_) patience = std::min(patience, pace_.left());
     const boot_time waiting_since = env_.clock.boot();
@@ -253,12 +280,17 @@ env::awaitable<result<>> fluent_connection::until_readable() {
     const bool late = !ready && ready.error().code == errc::timeout;
     if (!late) co_return ready;
     put_lines(sender_.parts.take_old(env_.clock.boot()));
-    const bool begun = !held_.empty() && env_.clock.boot() - begun_ >= message_wait;
+    const bool begun = !held_.empty() && message_time_left() <= duration::zero();
     if (begun) co_return ready;
     if (pace_.has_expired()) {
       co_return fail(errc::timeout, "a large message stalled or arrived too slowly");
     }
   }
+}
+
+duration fluent_connection::message_time_left() const {
+  const auto periods = static_cast<int>(1 + held_.size() / huge_bytes);
+  return periods * message_wait - (env_.clock.boot() - begun_);
 }
 
 // Reads the data left in the kernel's buffer, because the client will not resend it.
@@ -283,7 +315,7 @@ env::awaitable<result<>> fluent_connection::take_messages() {
   while (true) {
     const std::string_view rest = std::string_view(held_).substr(at);
     const auto size = json_end_ ? json_end_->find(rest) : end_.find(rest);
-    if (!size) fault = size.error();
+    if (!size) fault = with_size_advice(size.error(), json_end_.has_value());
     if (!size || !*size) break;
     end_.begin();
     std::string_view message = rest.substr(0, **size);
@@ -307,13 +339,13 @@ env::awaitable<result<>> fluent_connection::take_messages() {
       fault = m.error();
       break;
     }
-    if (!m->chunk.empty() && !together.empty()) {
+    if (needs_own_delivery(*m) && !together.empty()) {
       auto keeping = keep(std::exchange(together, {}), at);
       CO_TRY(co_await std::move(keeping));
     }
     together.push_back(*m);
     at += **size;
-    if (m->chunk.empty()) continue;
+    if (!needs_own_delivery(*m)) continue;
     auto keeping = keep(std::exchange(together, {}), at);
     CO_TRY(co_await std::move(keeping));
   }
@@ -322,11 +354,17 @@ env::awaitable<result<>> fluent_connection::take_messages() {
   held_.erase(0, std::exchange(used_, 0));
   if (at > 0) begun_ = env_.clock.boot();
   if (!fault) co_return fault;
+  if (at > 0 && has_huge_place_) held_.shrink_to_fit();
   if (held_.size() <= small_bytes_max) {
     give_place_back();
-  } else {
+  } else if (std::max<std::uint64_t>(held_.size(), end_.least_size()) <= huge_bytes) {
     auto place = until_place();
     CO_TRY(co_await std::move(place));
+  } else {
+    auto place = until_huge_place();
+    CO_TRY(co_await std::move(place));
+    // Growing by reallocation would need twice the memory. Unused pages cost nothing.
+    held_.reserve(message_bytes_max + 2 * fluent_turn_bytes_max);
   }
   co_return result<>{};
 }
@@ -339,27 +377,90 @@ env::awaitable<result<>> fluent_connection::keep(messages all, std::size_t end) 
   }
   auto room = shared_.to.until_may_read();
   (void)co_await std::move(room);  // Cancellation is ignored here as well.
-  const std::string chunk(all.front().chunk);
-  decoded_messages job{shared_.to.terms_of(who_->by, who_->who),
-                       std::move(all),
-                       {env_.clock.boot(), env_.clock.now()},
-                       {}};
+  decoded_messages job = new_job(std::move(all));
   if (job.is_small()) {
     job.run(sender_);
   } else {
     co_await env::offload(env_.loop, [&] { job.run(sender_); });
   }
-  if (job.arrival_key) co_await shared_.to.recall_first_arrival(*job.arrival_key, *job.all);
-  const auto as = chunk.empty() ? session::promise::fast : session::promise::durable;
-  const kept_mark mark = shared_.to.put(std::move(*job.all), who_->by, as);
   used_ = end;
+  const intake::fluent_message& first = job.from.front();
+  // A sender that wants an ack still has its chunk, and must keep it unless all of it can be read.
+  if (job.outcome == intake::fluent_decoding::unreadable && !first.chunk.empty()) {
+    rejected_lines_ = first.size;
+    co_return fail(errc::invalid, job.all->faults().back().why);
+  }
+  if (job.outcome == intake::fluent_decoding::needs_pieces) {
+    auto storing = keep_in_pieces(first);
+    const result<> stored = co_await std::move(storing);
+    if (!stored && first.chunk.empty()) noted_.note_cut_off();  // The node is stopping.
+    CO_TRY(stored);
+  } else {
+    auto storing = store(job);
+    CO_TRY(co_await std::move(storing));
+  }
+  if (first.chunk.empty()) co_return result<>{};
+  auto saying = acknowledge(first.chunk);
+  co_return co_await std::move(saying);
+}
+
+decoded_messages fluent_connection::new_job(messages all) {
+  return {shared_.to.terms_of(who_->by, who_->who),
+          std::move(all),
+          {env_.clock.boot(), env_.clock.now()},
+          {}};
+}
+
+env::awaitable<result<>> fluent_connection::store(decoded_messages& job) {
+  if (job.arrival_key) co_await shared_.to.recall_first_arrival(*job.arrival_key, *job.all);
+  const bool wants_ack = !job.from.front().chunk.empty();
+  const auto as = wants_ack ? session::promise::durable : session::promise::fast;
+  const kept_mark mark = shared_.to.put(std::move(*job.all), who_->by, as);
   if (shared_.senders.size() >= input_stats::peers_max) shared_.senders.clear();
   shared_.senders.insert(who_->by.ip);
-  if (chunk.empty()) co_return result<>{};
+  if (!wants_ack) co_return result<>{};
   auto safe = shared_.to.until_safe(mark);
-  CO_TRY(co_await std::move(safe));
-  auto saying = acknowledge(chunk);
-  co_return co_await std::move(saying);
+  co_return co_await std::move(safe);
+}
+
+env::awaitable<result<>> fluent_connection::check_pieces(const intake::fluent_message& message) {
+  intake::fluent_pieces pieces(message);
+  result<> readable;
+  while (!pieces.at_end()) {
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) co_return fail(errc::cancelled, "stopped");
+    co_await env::offload(env_.loop, [&] { readable = pieces.skip_next(); });
+  }
+  if (!readable) rejected_lines_ = message.size;
+  co_return readable;
+}
+
+env::awaitable<result<>> fluent_connection::keep_in_pieces(const intake::fluent_message& message) {
+  auto place = until_huge_place();
+  CO_TRY(co_await std::move(place));
+  std::deque<hash128>& stored = shared_.stored_chunks;
+  hash128 key;
+  if (!message.chunk.empty()) {
+    std::string identity = who_->by.name + "\n" + who_->by.ip + "\n" + who_->by.topic + "\n";
+    identity.append(message.tag).append("\n").append(message.chunk);
+    co_await env::offload(env_.loop, [&] { key = xxh3_128(message.entries, xxh3_64(identity)); });
+    if (std::ranges::find(stored, key) != stored.end()) co_return result<>{};
+    // Store nothing of a chunk that will be rejected, because its sender may retry it for days.
+    auto checking = check_pieces(message);
+    CO_TRY(co_await std::move(checking));
+  }
+  intake::fluent_pieces pieces(message);
+  while (!pieces.at_end()) {
+    auto room = shared_.to.until_may_read();
+    CO_TRY(co_await std::move(room));
+    decoded_messages job = new_job(messages(1, message));
+    co_await env::offload(env_.loop, [&] { job.run(pieces); });
+    auto storing = store(job);
+    CO_TRY(co_await std::move(storing));
+  }
+  if (!message.chunk.empty()) stored.push_back(key);
+  if (stored.size() > stored_chunks_max) stored.pop_front();
+  co_return result<>{};
 }
 
 env::awaitable<result<>> fluent_connection::acknowledge(std::string_view chunk) {
@@ -388,8 +489,22 @@ env::awaitable<result<>> fluent_connection::until_place() {
   co_return result<>{};
 }
 
+env::awaitable<result<>> fluent_connection::until_huge_place() {
+  auto place = until_place();
+  CO_TRY(co_await std::move(place));
+  while (!has_huge_place_ && shared_.has_huge_message) {
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) co_return fail(errc::cancelled, "stopped");
+    co_await shared_.freed.wait();
+    begun_ = env_.clock.boot();  // The sender is not to blame for this wait.
+  }
+  shared_.has_huge_message = has_huge_place_ = true;
+  co_return result<>{};
+}
+
 void fluent_connection::give_place_back() {
   if (!has_place_) return;
+  if (std::exchange(has_huge_place_, false)) shared_.has_huge_message = false;
   has_place_ = false;
   pace_ = {};
   --shared_.large;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <optional>
 #include <set>
 #include <string>
@@ -9,6 +10,7 @@
 
 #include "node/ingest/input_stats.h"
 #include "node/intake/inlet.h"
+#include "oklog/base/hash.h"
 #include "oklog/base/seldom.h"
 #include "oklog/base/upload_pace.h"
 #include "oklog/env/event.h"
@@ -28,12 +30,18 @@ struct fluent_port_state {
   bool tls_alone = false;                  // If true, plaintext connections are rejected.
   std::optional<connection_slots> places;  // Set by listen().
   unsigned large = 0;                      // The number of large-message slots in use.
-  env::event freed;                        // Signalled when a large-message slot is released.
+  bool has_huge_message = false;           // True while the only huge-message slot is in use.
+  env::event freed;                        // Signalled when a slot is released.
   seldom complaints;                       // Rate-limits the warnings.
   seldom silent_clients{std::chrono::minutes(10)};  // Rate-limits the warnings about silence.
   // The addresses that have sent lines. It is cleared when it reaches input_stats::peers_max.
   std::set<std::string> senders;
+  // The hashes of the latest chunks that were stored in pieces. Storing such a chunk can take
+  // longer than its sender waits, so a retry must be acknowledged without storing the chunk again.
+  std::deque<hash128> stored_chunks;
 };
+
+struct decoded_messages;
 
 class fluent_connection {
  public:
@@ -65,10 +73,18 @@ class fluent_connection {
   env::awaitable<result<>> take_messages();
   // `end` is the offset in `held_` just after these messages.
   env::awaitable<result<>> keep(messages all, std::size_t end);
+  env::awaitable<result<>> keep_in_pieces(const intake::fluent_message& message);
+  // Fails if some entries of the chunk cannot be read.
+  env::awaitable<result<>> check_pieces(const intake::fluent_message& message);
+  decoded_messages new_job(messages all);
+  // Writes the job's lines to the log, and waits until they are safe if the sender wants an ack.
+  env::awaitable<result<>> store(decoded_messages& job);
   env::awaitable<result<>> acknowledge(std::string_view chunk);
   void put_lines(std::vector<intake::fluent_line> lines);
   env::awaitable<result<>> until_place();
+  env::awaitable<result<>> until_huge_place();
   void give_place_back();
+  duration message_time_left() const;
 
   fluent_port_state& shared_;
   env::stream& from_;
@@ -81,7 +97,9 @@ class fluent_connection {
   intake::msgpack_end end_;                         // Finds the end of the incoming message.
   boot_time begun_{};  // When the incoming message's first byte arrived.
   intake::fluent_sender sender_;
+  std::uint64_t rejected_lines_ = 0;  // The size of the chunk that is being rejected, if known.
   bool has_place_ = false;
+  bool has_huge_place_ = false;
   upload_pace pace_;  // Applies while the connection has a large-message slot.
 };
 

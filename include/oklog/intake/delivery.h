@@ -34,7 +34,7 @@ namespace oklog::intake {
 inline constexpr std::uint64_t ns_per_ms = 1'000'000;
 inline constexpr std::uint64_t ns_per_second = 1'000'000'000;
 
-// A decoder stops reading a request after this many invalid entries.
+// A delivery describes at most this many faults. An HTTP request with that many is rejected.
 inline constexpr std::size_t faults_max = 100'000;
 
 // The settings that apply to all entries of a delivery. Times are in Unix milliseconds.
@@ -48,6 +48,8 @@ struct delivery_options {
   // A timestamp outside this range is replaced.
   std::uint64_t since_ms = 0;
   std::uint64_t latest_ms = 0;
+  // If set, this returns a topic's own retention cutoff, which applies if it is after `since_ms`.
+  std::function<std::uint64_t(std::string_view topic)> topic_since_ms;
   std::size_t line_bytes_max = line_bytes_max_default;
   // These fields keep the IDs of records that are numbered on arrival unique. `salt` is random per
   // process. `numbered` counts such records and must outlive the delivery. It may be null if this
@@ -86,6 +88,9 @@ class delivery {
 
   // Sets the sender's own ID for this request, which stays the same in a retry.
   void set_key(std::string_view key) { key_ = key; }
+  // Marks this delivery as one of several pieces of a request, after pieces that have produced
+  // `records` records. The pieces share the request's key, and their IDs are consecutive.
+  void set_piece_offset(std::uint64_t records) { piece_offset_ = records; }
   // Keeps sub-millisecond precision if exact() is true. This costs about four bytes per line.
   void keep_fine_times() { keeps_fine_times_ = true; }
   // Gives lines without a valid timestamp their exact arrival time, even though a retry of these
@@ -105,8 +110,8 @@ class delivery {
   // is the same whoever sends it. `added` is the position of the metadata within `text`.
   void add(std::string_view text, std::uint64_t ns = 0, std::string_view id = {},
            const added_part& added = {});
-  // Records an invalid entry and the reason for rejecting it.
-  void refuse(std::string why);
+  // Records `count` invalid entries as one fault, with the reason for rejecting them.
+  void refuse(std::string why, std::uint64_t count = 1);
   // Counts an entry without content, such as an empty line. Such an entry is not an error.
   void skip() { ++entries_; }
   // Counts an entry that gets its arrival time because its date is invalid or ambiguous.
@@ -132,7 +137,10 @@ class delivery {
   bool exact() const { return terms_.exact; }
   std::uint64_t now_ms() const { return terms_.now_ms; }
   std::uint64_t entries() const { return entries_; }
-  std::uint64_t accepted() const { return entries_ - faults_.size() - withheld_; }
+  std::uint64_t accepted() const { return entries_ - refused_ - withheld_; }
+  std::uint64_t refused() const { return refused_; }
+  // Returns the number of records that the entries will produce. Call this only before finish().
+  std::uint64_t record_count() const;
   const std::vector<fault>& faults() const { return faults_; }
   bool too_many_faults() const { return faults_.size() >= faults_max; }
   // Returns the number of records whose timestamps were out of range and were replaced.
@@ -157,7 +165,8 @@ class delivery {
     std::uint64_t any_sender = 0;  // For records whose ID does not depend on the sender.
     std::uint64_t sequential = 0;  // For records that are numbered on arrival.
     std::string topic;
-    std::uint64_t entries = 0;  // 0 once keep_topics() has dropped the stream.
+    std::uint64_t since_ms = 0;  // An earlier timestamp is replaced.
+    std::uint64_t entries = 0;   // 0 once keep_topics() has dropped the stream.
     std::uint64_t bytes = 0;
     std::uint64_t newest_kept_ms = 0;
     // The sender's first timestamp among the replaced entries that have no ID of their own.
@@ -191,6 +200,7 @@ class delivery {
   delivery_options terms_;
   std::string_view body_;
   std::string key_;
+  std::optional<std::uint64_t> piece_offset_;
   std::optional<std::vector<label>> last_labels_;  // Unset after go_on_in().
   std::optional<std::uint32_t> stream_;
   std::vector<stream> streams_;
@@ -206,6 +216,7 @@ class delivery {
   std::vector<fault> faults_;
   std::vector<std::string> cut_labels_;
   std::uint64_t entries_ = 0;
+  std::uint64_t refused_ = 0;
   std::uint64_t withheld_ = 0;
   std::uint64_t redated_ = 0;
   std::uint64_t split_ = 0;

@@ -27,7 +27,17 @@ struct fluent_line {
 };
 using fluent_parts = line_parts<fluent_line>;
 
-inline constexpr std::uint64_t fluent_unpacked_bytes_max = 64ULL * 1024 * 1024;
+// A message whose entries have at most this size after decompression is stored as one delivery. Its
+// IDs depend on that, so the value must not change. Larger messages need fluent_pieces.h.
+inline constexpr std::uint64_t fluent_whole_bytes_max = 64ULL * 1024 * 1024;
+
+// These texts explain rejections in the status.
+inline constexpr std::string_view smaller_chunks_advice =
+    "Set chunk_limit_size to 8m in Fluentd's <buffer> section, and move the oversized chunk out of "
+    "its buffer directory";
+inline constexpr std::string_view truncated_entry_text = "the last entry of a chunk is incomplete";
+std::string oversized_entry_text(std::uint64_t bytes_max);
+error damaged_chunk(std::string_view cause);
 
 struct fluent_message {
   enum class mode : std::uint8_t {
@@ -39,10 +49,16 @@ struct fluent_message {
   mode is = mode::nothing;
   std::string_view tag;
   std::string_view entries;  // Either a time and a record, or a series of [time, record].
-  std::string_view packing;  // The compression of `entries`: "gzip", or empty for none.
+  std::string packing;       // The compression of `entries`, such as "gzip", or empty for none.
   // The ID to acknowledge, which stays the same in a retry. Empty if no ack was requested.
   std::string_view chunk;
-  bool logs = true;  // False for metrics or traces.
+  bool logs = true;        // False for metrics or traces.
+  std::uint64_t size = 0;  // The number of entries according to the sender, or 0 if it is unknown.
+
+  // Returns the number of entries that follow the first `count`, assuming that there are some.
+  std::uint64_t entries_after(std::uint64_t count) const { return size > count ? size - count : 1; }
+  // Fails if data that ends within the entry after the first `count` lacks further entries too.
+  result<> check_truncated(std::uint64_t count) const;
 };
 
 // `message` must be one complete value, and must outlive the result. Fails with errc::invalid.
@@ -76,9 +92,19 @@ struct fluent_arrival {
   wall_time wall{};
 };
 
+enum class fluent_decoding : std::uint8_t {
+  complete,      // Every entry was added, or was rejected because it can never be stored.
+  unreadable,    // Entries may be hidden behind damage, which the delivery's last fault describes.
+  needs_pieces,  // Nothing was added, because the message is too large or cannot be decompressed.
+};
+
 // Adds the records of `m` to `to`.
-void decode_fluent(const fluent_message& m, const fluent_arrival& now, fluent_sender& from,
-                   delivery& to);
+fluent_decoding decode_fluent(const fluent_message& m, const fluent_arrival& now,
+                              fluent_sender& from, delivery& to);
+// Adds some complete entries of `m`. `group` carries Fluent Bit's group marker to the next piece.
+void decode_fluent_piece(const fluent_message& m, std::string_view entries,
+                         const fluent_arrival& now, fluent_sender& from, std::string& group,
+                         delivery& to);
 void add_parts(std::vector<fluent_line> lines, delivery& to);
 
 }  // namespace oklog::intake

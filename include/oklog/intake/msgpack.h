@@ -37,6 +37,11 @@ class msgpack_end {
   // on every call, but only new bytes are scanned. Fails with errc::no_space if the value exceeds
   // `bytes_max`, or with errc::invalid.
   result<std::optional<std::size_t>> find(std::string_view bytes);
+  // Returns the size that the incomplete value is known to reach.
+  std::uint64_t least_size() const { return at_; }
+  // Returns how many of the value's first `available` bytes find() no longer needs. The caller must
+  // remove them, so that it can skip a value without holding all of it.
+  std::size_t drop_scanned(std::size_t available);
   // Resets the state for the next value.
   void begin() { *this = msgpack_end(bytes_max_); }
 

@@ -158,10 +158,13 @@ class membership {
   // What is older may be past the retention of some store, or is within an hour: unix ms, by the
   // stores' newest floor (rule K5). Nothing: no store was heard yet.
   std::optional<std::uint64_t> since_ms() const { return since_ms_; }
+  // Returns the cluster's time when since_ms() was computed.
+  std::uint64_t since_computed_ms() const { return since_computed_ms_; }
   // No store has a copy that counts of older records. 0 while since_ms() is unknown.
   std::uint64_t copies_since_ms() const { return copies_since_ms_; }
   void set_since(const cluster::roster& who, std::uint64_t now_ms) {
     since_ms_ = who.kept_since(now_ms);
+    since_computed_ms_ = now_ms;
     copies_since_ms_ = who.copies_since(now_ms);
   }
   // Of the stores that have one, by the roster.
@@ -219,6 +222,7 @@ class membership {
   std::vector<std::string> unmet_peers_;
   cluster::heard_marks marks_;
   std::optional<std::uint64_t> since_ms_;
+  std::uint64_t since_computed_ms_ = 0;
   std::uint64_t copies_since_ms_ = 0;
   bool clock_wrong_ = false;
   std::uint64_t version_ = 0;

@@ -4,6 +4,7 @@
 
 #include "node/ingest/label_gate.h"
 #include "node/ingest/session_updates.h"
+#include "oklog/base/window.h"
 #include "oklog/cluster/abilities.h"
 #include "oklog/cluster/identity.h"
 
@@ -21,6 +22,12 @@ constexpr std::uint64_t unwelcome_sessions = 1'000'000;
 std::uint64_t clock_ms(const ingester& in) {
   return static_cast<std::uint64_t>(
       std::max<std::int64_t>(0, unix_ms(in.environment().clock.now())));
+}
+
+// Like roster::kept_since(), this leaves a margin for the time that lines take to reach a store.
+std::uint64_t accepted_age_ms(std::uint64_t period_ms) {
+  constexpr std::uint64_t never_too_old_ms = 60'000;
+  return std::max(period_ms - std::min(window_ms, period_ms / 2), never_too_old_ms);
 }
 
 session::reply refuse_greeting(session::reason why, std::string text) {
@@ -61,6 +68,16 @@ dates dates_now(const ingester& in, bool again) {
   const std::uint64_t latest = now + ahead_max_ms;
   if (!since) return {{now - std::min(now, kept_for_sure_ms), latest}, false};
   return {{again ? in.members().copies_since_ms() : *since, latest}, true};
+}
+
+std::function<std::uint64_t(std::string_view topic)> topic_cutoffs(const ingester& in) {
+  const std::uint64_t now = in.members().since_computed_ms();
+  return [now, retention = in.updates().retention()](std::string_view topic) {
+    const session::kept_times& periods = retention->periods;
+    const auto rule = periods.topics.find(topic);
+    const std::uint64_t period = rule != periods.topics.end() ? rule->second : periods.others_ms;
+    return period == 0 ? 0 : now - std::min(now, accepted_age_ms(period));
+  };
 }
 
 session::reply answer_greeting(const ingester& in, const session::greeting& g,

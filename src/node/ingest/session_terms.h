@@ -1,6 +1,9 @@
 // Determines the limits and settings that an ingester sends in response to a session's greeting.
 #pragma once
 
+#include <cstdint>
+#include <functional>
+#include <string_view>
 #include <variant>
 
 #include "node/ingest/ingester.h"
@@ -30,5 +33,9 @@ struct dates {
   bool known = true;
 };
 dates dates_now(const ingester& in, bool again);
+
+// Returns a function that gives the oldest timestamp that a pushed line of a topic may keep, or 0
+// if there is no limit. The function may be called on any thread.
+std::function<std::uint64_t(std::string_view topic)> topic_cutoffs(const ingester& in);
 
 }  // namespace oklog::node

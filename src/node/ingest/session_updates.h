@@ -4,8 +4,10 @@
 
 #include <cstdint>
 #include <list>
+#include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "node/cluster/membership.h"
@@ -14,6 +16,12 @@
 #include "oklog/session/greeting.h"
 
 namespace oklog::node {
+
+// The retention periods by which an ingester replaces the timestamps of pushed lines.
+struct push_retention {
+  session::kept_times periods;
+  bool is_settled = true;  // False after a start, until the other nodes have reported theirs.
+};
 
 class session_updates {
  public:
@@ -40,6 +48,11 @@ class session_updates {
   // Notifies the sessions if the welcome message has changed since the last call.
   void look(const membership& members, std::optional<session::kept_times> kept);
   const std::optional<session::kept_times>& kept() const { return last_.kept; }
+  // The value is never null. It is immutable, so a push can read it on the thread pool.
+  const std::shared_ptr<const push_retention>& retention() const { return retention_; }
+  void set_retention(push_retention now) {
+    retention_ = std::make_shared<const push_retention>(std::move(now));
+  }
 
  private:
   struct facts {
@@ -51,6 +64,7 @@ class session_updates {
   };
 
   facts last_;
+  std::shared_ptr<const push_retention> retention_ = std::make_shared<const push_retention>();
   env::clock_steps steps_;
   std::uint64_t version_ = 0;
   std::list<env::event*> waiting_;

@@ -6,6 +6,7 @@
 
 #include "node/ingest/label_gate.h"
 #include "node/ingest/session_terms.h"
+#include "node/ingest/session_updates.h"
 #include "node/ingest/shortage.h"
 #include "oklog/access/token.h"
 #include "oklog/intake/unpack.h"
@@ -158,6 +159,7 @@ intake::delivery_options inlet::terms_of(const push_source& by, const line_sende
       static_cast<std::uint64_t>(std::max<std::int64_t>(0, unix_ms(in_.environment().clock.now())));
   t.since_ms = may_have.range.since_ms;
   t.latest_ms = may_have.range.latest_ms;
+  t.topic_since_ms = topic_cutoffs(in_);
   t.line_bytes_max = in_.receive_options().line_bytes_max;
   t.filter = in_.filter();
   t.salt = salt_;
@@ -244,7 +246,7 @@ env::awaitable<std::optional<inlet::refusal>> inlet::until_ready(line_sender& wh
 
 env::awaitable<void> inlet::until_cutoff_known() {
   const env::environment& env = in_.environment();
-  while (!in_.members().since_ms()) {
+  while (!in_.members().since_ms() || !in_.updates().retention()->is_settled) {
     if (!cutoff_wait_ends_) cutoff_wait_ends_ = env.clock.boot() + cutoff_within;
     const bool stopped = co_await env::is_cancelled();
     if (stopped || env.clock.boot() >= *cutoff_wait_ends_) co_return;
@@ -420,7 +422,7 @@ kept_mark inlet::put(intake::delivery all, const push_source& by, promise as) {
   book().note(by.input, from, all.accepted(), all.bytes());
   if (!all.faults().empty()) {
     const rejection how = all.accepted() > 0 ? rejection::partial : rejection::whole;
-    book().note_refused(by.input, from, all.faults().back().why, how, all.faults().size());
+    book().note_refused(by.input, from, all.faults().back().why, how, all.refused());
   }
   book().note_cut_labels(by.input, from, all.cut_labels());
   const auto report = [&](loss::kind_code code, std::uint64_t lines) {

@@ -18,6 +18,8 @@ namespace {
 
 constexpr duration briefing_every = std::chrono::seconds(1);
 constexpr duration briefing_asks_every = std::chrono::minutes(1);
+// While the default period is unknown, pushed lines keep only timestamps from the last hour.
+constexpr duration assumed_retention = std::chrono::hours(2);
 
 std::uint64_t briefed_ms(duration d) {
   return static_cast<std::uint64_t>(std::max(d, duration::zero()) / std::chrono::milliseconds(1));
@@ -43,7 +45,6 @@ class briefing {
   std::optional<session::kept_times> kept() {
     if (members_.hold().on) return session::kept_times();  // No lines expire during a hold.
     if (store_ != nullptr) others_ = store_->log().rules().others();
-    if (!others_) return std::nullopt;
     if (std::exchange(read_version_, documents_.version()) != documents_.version()) {
       kept_.topics.clear();
       for (const auto& [topic, time] : written_rules(documents_.document_set())) {
@@ -51,8 +52,21 @@ class briefing {
       }
       kept_.alerts_ms = briefed_ms(longest_alert(documents_.document_set()));
     }
+    if (!others_) return std::nullopt;
     kept_.others_ms = briefed_ms(others_->longest());
     return kept_;
+  }
+
+  void brief(session_updates& sessions) {
+    std::optional<session::kept_times> periods = kept();
+    push_retention pushes{periods.value_or(kept_), documents_.caught_up()};
+    // With rules, the stores advertise only their longest period, so the default is still unknown.
+    if (!periods && !kept_.topics.empty()) {
+      pushes.periods.others_ms = briefed_ms(assumed_retention);
+      pushes.is_settled = false;
+    }
+    sessions.set_retention(std::move(pushes));
+    sessions.look(members_, std::move(periods));
   }
 
   // Fetches the default retention from a store, because only stores have that flag. Returns the
@@ -79,16 +93,28 @@ class briefing {
   backoff retries_{briefing_every, briefing_asks_every};
 };
 
+// A new rule must apply to a push that follows it immediately.
+env::awaitable<void> brief_on_changes(document_keeper& documents, briefing& known,
+                                      session_updates& sessions) {
+  while (true) {
+    const bool stopped = co_await env::is_cancelled();
+    if (stopped) co_return;
+    known.brief(sessions);
+    co_await documents.changed().wait();
+  }
+}
+
 }  // namespace
 
 env::awaitable<void> brief_sessions(env::environment env, membership& members,
-                                    const document_keeper& documents, storer* store,
+                                    document_keeper& documents, storer* store,
                                     session_updates& sessions) {
   briefing known(env, members, documents, store);
   env::task_group asking(env.loop);
   if (store == nullptr) asking.spawn(env::repeat(env.loop, [&known] { return known.ask_store(); }));
+  asking.spawn(brief_on_changes(documents, known, sessions));
   while (true) {
-    sessions.look(members, known.kept());
+    known.brief(sessions);
     (void)co_await members.changed().wait_for(briefing_every);
     const bool stopped = co_await env::is_cancelled();
     if (stopped) break;

@@ -14,7 +14,7 @@ class storer;
 // Runs until the task is stopped. `store` is null if this node has no store, in which case another
 // node is queried. All arguments must outlive the task.
 env::awaitable<void> brief_sessions(env::environment env, membership& members,
-                                    const document_keeper& documents, storer* store,
+                                    document_keeper& documents, storer* store,
                                     session_updates& sessions);
 
 }  // namespace oklog::node
