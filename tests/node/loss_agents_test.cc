@@ -241,6 +241,23 @@ const loss_scenario expired_line("agent_redated", [] {
 
 }  // namespace
 
+TEST_CASE("K19: an agent leaves an ingester that is cut off, unless no other node is better",
+          "[node]") {
+  watched_agent c(3);
+  REQUIRE(c.all_see(3));
+  c.world.run_for(10s);
+  c.follow();
+  c.world.run_for(10min);  // By now, the agent looks for a better node only rarely.
+  const auto sessions_on_first = [&c] { return c.metric(0, "oklog_ingest_sessions"); };
+  REQUIRE(sessions_on_first() == "1");
+  const bool are_all_isolated = GENERATE(false, true);
+  c.cut({0}, {1, 2});
+  if (are_all_isolated) c.cut({1}, {2});
+  c.world.run_for(3min);
+  CHECK(sessions_on_first() == (are_all_isolated ? "1" : "0"));
+  CHECK(c.get(0, "/-/ready") == c.get(1, "/-/ready"));
+}
+
 TEST_CASE("agent losses: restarts of a healthy agent and a missing file cause no entry", "[node]") {
   watched_agent c;
   for (int life = 0; life < 2; ++life) {

@@ -189,7 +189,7 @@ TEST_CASE("K19: an ingester that left with an empty queue is not missed, one tha
   w.who.roster.put(in);
   CHECK(w.state_of() == coverage_state::full);
   REQUIRE(w.judged().given_up.size() == 1);
-  CHECK(w.judged().given_up.front().text.starts_with(format(I) +
+  CHECK(w.judged().given_up.front().text.starts_with("node " + format(I) +
                                                      " was declared lost by an operator"));
   w.who.to_ms = now_ms - 20 * minute_ms;  // it had handed over what is so old
   CHECK(w.judged().given_up.empty());

@@ -107,7 +107,7 @@ class Cluster(ClusterCase):
         self.see(nodes[:2], "alive", "alive", "dead")
         self.assertEqual(nodes[1].query("-q", "x").returncode, 3)
         replaced = oklog.run("forget", "-store", nodes[0].api, name)
-        self.assertEqual((replaced.returncode, replaced.stderr), (0, b""))
+        self.assertEqual((replaced.returncode, replaced.stderr), (1, b""))
         self.assertIn(f"`oklog forget -accept-loss -store {nodes[0].api} {name}`", replaced.stdout.decode())
         self.assertEqual(nodes[1].query("-q", "x").returncode, 3)
         self.assertEqual(oklog.run("forget", "-accept-loss", "-store", nodes[0].api, name).returncode, 0)

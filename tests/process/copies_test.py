@@ -1,5 +1,4 @@
 """Two copies on five stores, and nodes that are lost: what is complete says so, what is not says what is missing."""
-import re
 import shutil
 import unittest
 
@@ -134,7 +133,7 @@ class Copies(member.Case):
         for s in stores:
             numbered.oklog.until(lambda s=s: numbered.ask(s, *EVERYTHING).complete, "answers that do not miss it")
             answer = numbered.ask(s, *EVERYTHING)
-            self.assertTrue(re.search(rf"{name} was declared lost by an operator", answer.said), answer.said)
+            self.assertRegex(answer.said, r"node \S+ was declared lost by an operator")
             account.check_all(answer.lines, "what the stores have")
 
 

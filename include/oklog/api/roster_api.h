@@ -26,6 +26,9 @@
 //     "api":"host:port"}],   one that is away has "away_ms":N besides, and where a store had just
 //                            heard it "last_word":{"incarnation":N,"uptime_ms":N,"ms":N}
 //    "retired":[{"id":"<ULID>","epoch":N,"loss_ms":N}]}
+//
+// Stores and ingesters may have a "name". An ingester that stopped cleanly with a queue has
+// "stopped":true, and an ingester or retirement has "returned_ms":N once a lost node has returned.
 #pragma once
 
 #include <memory>

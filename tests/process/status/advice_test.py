@@ -110,7 +110,8 @@ class Advice(ClusterCase):
             node.kill()
             oklog.until(lambda: self.states(first).count("alive") < alive, "the node to be suspected")
             code, output = self.command(first, "forget", *words)
-            self.assertEqual(code, 0, output)
+            self.assertEqual(code, 0 if "-accept-loss" in words else 1, output)
+            self.assertNotIn("still running", output)
 
     def test_forget_suffices_after_a_clean_stop_and_prints_a_working_command_after_a_crash(self):
         first, second, stopped, crashed, ingester = self.cluster(*["ingeststore"] * 4, "ingest")
@@ -124,7 +125,7 @@ class Advice(ClusterCase):
         crashed.kill()
         oklog.until(lambda: all("dead" in self.states(n) for n in (first, second, ingester)), "the crash to be noticed")
         code, output = self.command(ingester, "forget", "n4")
-        self.assertEqual(code, 0, output)
+        self.assertEqual(code, 1, output)
         self.assertEqual(self.command_in(output), ["forget", "-accept-loss", "-store", ingester.api, "n4"])
         self.assertEqual(oklog.run(*self.command_in(output)).returncode, 0)
         self.wait_for_problems(first)

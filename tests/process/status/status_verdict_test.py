@@ -181,7 +181,7 @@ class Verdict(ClusterCase):
         self.check("three nodes", first)
         lost.kill()
         self.check("node down", first)
-        self.assertEqual(self.command(first, "forget", "n3").returncode, 0)
+        self.assertEqual(self.command(first, "forget", "n3").returncode, 1)  # Its queue may have held lines.
         self.check("node down, repaired", first)
         self.assertEqual(self.command(first, "forget", "-accept-loss", "n3").returncode, 0)
         self.check("node declared lost", first)

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseLine } from "../../src/node/record.ts";
 import { zone } from "../../src/search/clock.ts";
-import { notices } from "../../src/state/notices.ts";
+import { notices, sayCoverage } from "../../src/state/notices.ts";
 import { forgetSources, saySources, writtenUntil } from "../../src/state/sources.ts";
 
 function said(sources: object) {
@@ -60,4 +60,19 @@ test("sources: the UI shows nothing about lagging hosts if an older node does no
   saySources(said({ hosts: 0 }));
   assert.equal(writtenUntil.value, "");
   assert.deepEqual(notices.value, []);
+});
+
+test("coverage: a result that is not partial still warns about an unreachable ingester", () => {
+  const coverageNotice = (coverage: string, kinds: string[]) => {
+    const parsed = parseLine(JSON.stringify({ coverage, missing: kinds, missing_details: kinds.map((kind) => ({ kind })) }));
+    if (parsed.kind === "coverage") sayCoverage(parsed.coverage, NaN);
+    return notices.value.find((notice) => notice.about === "coverage");
+  };
+  for (const coverage of ["full", "degraded"]) {
+    const notice = coverageNotice(coverage, ["ingester_unreachable", "node_down"]);
+    assert.match(notice?.text ?? "", /an unreachable node may hold more/);
+    assert.deepEqual(notice?.details, ["ingester_unreachable"]);
+  }
+  assert.match(coverageNotice("degraded", ["node_down"])?.text ?? "", /the result is complete/);
+  assert.equal(coverageNotice("full", []), undefined);
 });
