@@ -345,12 +345,14 @@ std::vector<notice> merge_losses(node_reports& all, status_verdict& v) {
 }
 
 bool is_absence(const coverage_gap& gap) {
-  return gap.kind == gap_kind::node_down || gap.kind == gap_kind::node_left;
+  return gap.kind == gap_kind::node_down || gap.kind == gap_kind::node_left ||
+         gap.kind == gap_kind::ingester_unreachable;
 }
 
 // The range of an absent ingester's lines ends in the future, to allow for clock skew. That end
 // matters to a query, but here it would only confuse, so this function omits it.
 std::string effect_of_absence(const coverage_gap& gap) {
+  if (gap.kind == gap_kind::ingester_unreachable) return ", but may still be receiving lines";
   if (gap.to_ms == 0) return "";
   const std::string after = gap.from_ms == 0 ? "" : " after " + gap_time_text(gap.from_ms);
   return ", so lines that it received" + after + " may be missing";
@@ -440,9 +442,8 @@ void list_problems(const node_reports& all, std::vector<notice> notices, const c
   std::stable_partition(notices.begin(), notices.end(), is_about_broken_link);
   std::stable_partition(notices.begin(), notices.end(), is_about_absent_node);
   for (const notice& n : notices) v.problems.push_back({n});
-  const std::string effect = worst.state == coverage_state::partial
-                                 ? "query results may be incomplete: "
-                                 : "query results are complete without ";
+  const std::string effect = worst.may_lack_lines() ? "query results may be incomplete: "
+                                                    : "query results are complete without ";
   std::set<std::string> absent;
   for (coverage_gap gap : worst.missing) {
     if (gap.kind == gap_kind::node_failed && failing.contains(gap.node)) continue;
@@ -524,11 +525,12 @@ std::string why_attention_is_needed(const std::vector<notice>& notices) {
 }
 
 std::string summary_of(const node_reports& all, const std::vector<notice>& warnings,
-                       const status_verdict& v) {
+                       const coverage& worst, const status_verdict& v) {
   const std::vector<std::string> down = nodes_not_up(v);
   const std::size_t up = nodes_that_are(v, {"up"}).size();
   const std::size_t total = up + down.size();
-  const bool complete = v.coverage == "full" || v.coverage == "degraded";
+  const bool complete =
+      (v.coverage == "full" || v.coverage == "degraded") && !worst.may_lack_lines();
   const bool has_gaps = std::ranges::count(v.notes, "restored_with_gaps", &notice::code) > 0 ||
                         std::ranges::count(v.losses, "restored_with_gaps", &loss::entry::code) > 0;
   const std::string are_complete =
@@ -578,7 +580,7 @@ status_verdict verdict_of(node_reports reports) {
   };
   v.state = std::ranges::any_of(reports, is_withheld) ? "unknown" : "ok";
   if (!v.problems.empty()) v.state = "problem";
-  v.summary = summary_of(reports, warnings, v);
+  v.summary = summary_of(reports, warnings, worst, v);
   return v;
 }
 
