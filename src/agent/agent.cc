@@ -4,6 +4,7 @@
 #include <limits>
 #include <set>
 
+#include "oklog/base/hash.h"
 #include "oklog/base/json.h"
 #include "oklog/base/size_text.h"
 #include "oklog/base/version.h"
@@ -153,6 +154,7 @@ env::awaitable<result<>> agent::start() {
   const std::string id = fleet_ ? fleet_->id() : config_.fleet.id;
   reporter_ = std::make_unique<backlog_reporter>(*parts_, id.empty() ? host : id, host,
                                                  [this] { return read_until_ms(); });
+  report_new_spool(host);
   if (config_.losses) losses_.emplace(*parts_, config_.topic);
   if (config_.host_name) {
     tasks_.spawn(
@@ -183,6 +185,7 @@ env::awaitable<void> agent::load_home() {
     if (note && !home_cluster::is_intact(noted)) damage = path + " is damaged";
     if (!note && note.error().code != errc::not_found) damage = note.error().what;
   }
+  has_run_before_ = !noted.empty();
   std::vector<std::string> named;
   for (env::address a : config_.targets) {
     a.tls = false;  // Switching to TLS does not make it a different ingester.
@@ -201,6 +204,18 @@ env::awaitable<void> agent::load_home() {
           : "cannot read the whole saved list of the cluster's nodes, so it will be fetched again",
       {{"err", damage}});
   home_changed_ = true;
+}
+
+// Standard input is never read twice, so only the other inputs depend on the saved positions.
+void agent::report_new_spool(const std::string& host) {
+  if (!spool_->on_disk() || config_.piped) return;
+  session::holdings& report = parts_->held.said;
+  report.spool = 1 + xxh3_64(config_.spool) % 1'000'000;
+  if (!spool_->damage().no_files) return;
+  if (has_run_before_) return loss::report(env_, "spool_missing", {.subject = host});
+  report.new_spool_ms = sink_->now_ms();
+  env_.log.info("the spool is new. If this agent has run before, it may store lines again",
+                {{"spool", config_.spool}});
 }
 
 void agent::report_spool_damage() const {

@@ -117,6 +117,7 @@ class agent {
   std::vector<ingester_target> everybody() const;
   env::awaitable<void> load_home();
   void report_spool_damage() const;
+  void report_new_spool(const std::string& host);
   env::awaitable<duration> report_stalls();
   std::vector<loss::event> failing_inputs(const std::vector<input::source_status>& all) const;
   result<> begin_output();
@@ -185,6 +186,7 @@ class agent {
   std::string foreign_ingester_;
   bool logged_old_ = false;
   std::optional<seldom> wait_warnings_;  // Set while lines have been waiting for too long.
+  bool has_run_before_ = false;          // True if the spool named a cluster at startup.
   bool home_changed_ = false;
   bool input_failed_ = false;
   bool stopping_ = false;

@@ -4,6 +4,7 @@
 
 #include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
+#include "oklog/base/state_checksum.h"
 #include "oklog/base/text.h"
 #include "oklog/document/document.h"
 #include "oklog/env/task_group.h"
@@ -35,7 +36,8 @@ std::string new_agent_id(const std::string& host, prng& random) {
 
 // Returns the ID at the start of a damaged file, or an empty string if the ID is damaged too.
 std::string salvaged_agent_id(std::string_view text) {
-  constexpr std::string_view before = "{\n \"id\": \"";
+  constexpr std::string_view before = "\n \"id\": \"";
+  text.remove_prefix(std::min(text.find(before), text.size()));
   const std::size_t end = text.find("\",\n");
   if (!text.starts_with(before) || end == text.npos || end < before.size()) return "";
   const std::string id(text.substr(before.size(), end - before.size()));
@@ -258,12 +260,13 @@ std::string fleet_memory::text() const {
   j["ingesters"] = ingesters;
   j["orders"] = parse_ordered_json(fleet::to_json(known));
   j["tried"] = parse_ordered_json(tried.to_json());
-  return json_text(j, 1) + "\n";
+  return with_checksum(json_text(j, 1) + "\n");
 }
 
 result<fleet_memory> fleet_memory::parse(std::string_view text) {
-  const ordered_json j = parse_ordered_json(text);
-  if (!j.is_object() || !j.contains("orders") || !j.contains("tried")) {
+  TRY_LET(const state_text checked, verify_checksum(text));
+  const ordered_json j = parse_ordered_json(checked.json);
+  if (!j.contains("orders") || !j.contains("tried")) {
     return fail(errc::corruption, "not a JSON object with orders");
   }
   fleet_memory out;

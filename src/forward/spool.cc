@@ -512,6 +512,7 @@ result<> spool_recovery::run() {
     if (const auto number = file_number(name.name, spool_suffix)) numbers.push_back(*number);
   }
   std::sort(numbers.begin(), numbers.end());
+  s_.damage_.no_files = numbers.empty();
   std::vector<found_file> files;
   for (const std::uint64_t number : numbers) {
     TRY_LET(found_file f, read_file(number));

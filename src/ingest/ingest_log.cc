@@ -279,6 +279,7 @@ duration ingest_log::lease_of(const segment& s) const {
 move_job ingest_log::make_move() const {
   move_job job;
   job.fs = fs_;
+  job.counts = {*fs_, *dir_};
   job.dir = dir_.get();
   return job;
 }
@@ -502,6 +503,7 @@ std::optional<flush_job> ingest_log::begin_flush(boot_time boot, bool everything
 
   flush_job job;
   job.fs = fs_;
+  job.counts = {*fs_, *dir_};
   job.dir = dir_->path();
   job.id = flushing_->id;
   job.shard = flushing_->shard;
@@ -602,6 +604,7 @@ std::optional<flush_job> ingest_log::begin_retire() {
   poisoned_.erase(bad);
   flush_job job;
   job.fs = fs_;
+  job.counts = {*fs_, *dir_};
   job.dir = dir_->path();
   job.id = retiring_->id;
   job.discard = retiring_->refs.empty();
@@ -741,7 +744,9 @@ void pack_job::run() {
   outcome = write();
   if (!outcome) return;
   packed = true;
-  outcome = fs->remove(dir + "/" + old_name);
+  if (!emptied) counts.record(content.id, content.records);
+  outcome = counts.release(old_id);
+  if (outcome) outcome = fs->remove(dir + "/" + old_name);
   if (outcome && listed) outcome = fs->sync_dir(dir);
 }
 
@@ -774,6 +779,7 @@ pack_job ingest_log::make_pack(segment& s) {
   s.packed = true;  // or tried, once
   pack_job job;
   job.fs = fs_;
+  job.counts = {*fs_, *dir_};
   job.dir = dir_->path();
   job.old_id = s.content.id;
   job.old_name = s.file_name;
@@ -946,6 +952,7 @@ std::optional<write_job> ingest_log::begin_write(wall_time now, boot_time boot, 
   if (idle && !job.sync) return std::nullopt;
 
   job.fs = fs_;
+  job.counts = {*fs_, *dir_};
   job.dir = dir_->path();
   job.preallocate_bytes = std::min(config_.flush_bytes, config_.flush_raw_bytes);
   job.indexes = indexes_;
@@ -1153,6 +1160,7 @@ void write_job::run() {
   if (!sync) return;
   outcome = writer->sync();
   synced = outcome.has_value();
+  if (synced) counts.record(id, writer->records());
 }
 
 void flush_job::run() {
@@ -1164,6 +1172,7 @@ void flush_job::run() {
   if (writer) {
     outcome = writer->finish(shard);
     if (!outcome) return;
+    counts.record(id, writer->records());
   }
   finished = true;
   outcome = fs->rename(from, dir + "/" + flushed_name(id));
@@ -1174,6 +1183,8 @@ void flush_job::run() {
 
 void move_job::run() {
   for (step& s : steps) {
+    if (s.what != action::rename) s.outcome = counts.release(s.id);
+    if (!s.outcome) continue;
     switch (s.what) {
       case action::rename:
         if (s.from != s.to) s.outcome = fs->rename(dir->file(s.from), dir->file(s.to));

@@ -1,6 +1,7 @@
 #include "ingest/recovery.h"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -23,11 +24,13 @@ class recovery {
  public:
   recovery(env::filesystem& fs, data_directory& dir, shard_counter& shards, ingest_metrics& metrics,
            logger& log)
-      : fs_(fs), dir_(dir), shards_(shards), metrics_(metrics), log_(log) {}
+      : fs_(fs), dir_(dir), shards_(shards), metrics_(metrics), log_(log), counts_(fs, dir) {}
 
   result<recovered> run() {
     TRY(list());
     TRY(drop_second_names());
+    notes_ = counts_.open();
+    report_missing();
     for (const found_file& f : files_) {
       if (const auto done = examine(f); !done) leave_alone(f, done.error());
     }
@@ -81,6 +84,46 @@ class recovery {
     }
     metrics_.foreign_files.set(static_cast<double>(foreign));
     return {};
+  }
+
+  std::uint64_t noted_lines(const std::string& id) const {
+    return notes_ && notes_->contains(id) ? notes_->at(id).lines : 0;
+  }
+
+  // An empty segment in the quarantine stands for a missing one, until an admin removes it.
+  void report_missing() {
+    if (!notes_) return;
+    std::set<std::string_view> present;
+    for (const found_file& f : files_) present.insert(f.name.id);
+    for (const auto& [id, note] : *notes_) {
+      if (present.contains(id)) continue;
+      result<> settled;
+      if (note.current) {
+        const std::string name = format(ingest_name{id, segment_state::flushed});
+        log_.error("a segment is missing from the queue",
+                   {{"path", dir_.file(name)}, {"lines", note.lines}});
+        const std::string aside = dir_.file("quarantine");
+        settled = fs_.make_dirs(aside);
+        const std::string empty = file_header(segment_kind::ingest);
+        if (settled) settled = env::write_file(fs_, aside, name + ".missing", empty);
+      }
+      if (settled) {
+        (void)counts_.release(id);  // Otherwise the next start tries again.
+      } else {
+        unreadable_.push_back(id);
+        counts_.record(id, note.lines);
+      }
+    }
+  }
+
+  // Returns a lower bound for the number of lines that were synced to the file.
+  std::uint64_t synced_lines(const found_file& f, const ingest_segment_contents& c) const {
+    if (notes_) return noted_lines(f.name.id);
+    // An older version wrote the file, and synced it before it gave it one of these names.
+    const bool finished =
+        f.name.state == segment_state::flushed || f.name.state == segment_state::pending;
+    const bool cut = !c.trailer && c.tail_bytes > 0 && c.tail_bytes != flush_trailer_bytes;
+    return finished && (cut || c.records == 0) ? c.records + 1 : 0;
   }
 
   // A crash within a rename may leave both names. The one further on is kept.
@@ -155,11 +198,11 @@ class recovery {
       return {};
     }
     // Where nothing can be read, zeros alone prove that nothing was there.
-    if (scan->damaged_blocks == 0) {
+    if (scan->damaged_blocks == 0 && synced_lines(f, *scan) == 0) {
       TRY_LET(const bool empty, zeros(f.file_name, scan->good_bytes));
       if (empty) return remove(f.file_name, "removing an empty segment");
     }
-    return quarantine(f.file_name, "none of its lines can be read");
+    return give_up(f, "none of its lines can be read");
   }
 
   // Of a newer version, or on a disk that does not answer: neither is ours to move, nor a reason
@@ -167,6 +210,7 @@ class recovery {
   void leave_alone(const found_file& f, const error& why) {
     metrics_.foreign_files.add(1);
     unreadable_.push_back(f.name.id);
+    if (const std::uint64_t lines = noted_lines(f.name.id)) counts_.record(f.name.id, lines);
     log_.error("cannot use a segment; leaving the file unchanged",
                {{"path", dir_.file(f.file_name)}, {"err", why.what}});
   }
@@ -176,11 +220,23 @@ class recovery {
       leave_alone(f, why);
       return {};
     }
-    if (f.name.state == segment_state::active) {
+    if (f.name.state == segment_state::active && noted_lines(f.name.id) == 0) {
       TRY_LET(const bool empty, never_begun(f.file_name));
       if (empty) return remove(f.file_name, "removing a segment that was never written to");
     }
-    return quarantine(f.file_name, why.what);
+    return give_up(f, why.what);
+  }
+
+  // In the quarantine, a file that is named as active does not count as a loss.
+  result<> give_up(const found_file& f, std::string_view reason) {
+    std::string name = f.file_name;
+    if (f.name.state == segment_state::active && noted_lines(f.name.id) > 0) {
+      name = format(ingest_name{f.name.id, segment_state::flushed});
+      TRY(fs_.rename(dir_.file(f.file_name), dir_.file(name)));
+    }
+    TRY(quarantine(name, reason));
+    (void)counts_.release(f.name.id);  // Otherwise the next start reports the same loss again.
+    return {};
   }
 
   // All bytes from `at` on are zero, as after a crash before any data reached the disk.
@@ -212,7 +268,14 @@ class recovery {
     recovered_segment r;
     r.content.id = s.file.name.id;
     r.content.bytes = c.file_bytes;
-    r.damaged = c.damaged_blocks > 0;
+    const std::uint64_t synced = synced_lines(s.file, c);
+    r.damaged = c.damaged_blocks > 0 || c.records < synced;
+    if (c.records < synced) {
+      log_.error("a segment has fewer readable lines than were synced to it",
+                 {{"path", dir_.file(s.file.file_name)}, {"missing_at_least", synced - c.records}});
+      // The file is about to be made whole, after which only the note shows the damage.
+      counts_.record(r.content.id, synced);
+    }
     report(s);
     const bool whole = c.trailer && c.tail_bytes == 0;
     r.content.shard =
@@ -228,6 +291,7 @@ class recovery {
       TRY(fs_.rename(dir_.file(s.file.file_name), dir_.file(name)));
       changed_ = true;
     }
+    counts_.record(r.content.id, std::max(synced, c.records));
     r.min = c.min;
     r.max = c.max;
     r.content.records = c.records;
@@ -272,6 +336,8 @@ class recovery {
   shard_counter& shards_;
   ingest_metrics& metrics_;
   logger& log_;
+  synced_counts counts_;
+  std::optional<synced_counts::notes> notes_;
   std::vector<found_file> files_;
   std::vector<scanned> found_;
   bool changed_ = false;

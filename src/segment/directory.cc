@@ -15,6 +15,9 @@ constexpr const char* starts_name = "starts";
 constexpr std::uint64_t starts_bytes_max = 64;
 constexpr std::uint64_t manifest_bytes_max = 64 * 1024;
 constexpr unsigned quarantine_tries_max = 1000;
+constexpr std::string_view new_start =
+    ". That file holds the directory's ID, and backups do not contain it. To keep the lines, "
+    "follow \"Damaged files\" in docs/reference/nodes.md";
 
 std::string_view name_of(segment_kind kind) {
   return kind == segment_kind::ingest ? "ingest" : "store";
@@ -66,10 +69,7 @@ result<> check_strange(const std::string& path, const std::vector<env::dir_entry
     ours = ours || is_our_file(e.name);
   }
   if (ours) {
-    return refuse(
-        path,
-        "contains segments but no oklog.json. Restore that file, or move the segments elsewhere "
-        "and follow \"Restoring by copying files\" in docs/reference/backups.md");
+    return refuse(path, "contains segments but no oklog.json" + std::string(new_start));
   }
   if (lock) {
     return refuse(
@@ -126,7 +126,7 @@ unsigned format_for(unsigned uses) {
 
 result<manifest> parse_manifest(const std::string& path, const std::string& text) {
   const json object = parse_json(text);
-  const error damaged = refuse(path + "/" + manifest_name, "is damaged. Restore it from a backup");
+  const error damaged = refuse(path + "/" + manifest_name, "is damaged" + std::string(new_start));
   manifest m{count_in(object, "format"), text_in(object, "kind"), text_in(object, "store_id")};
   if (m.format > directory_format_last) {
     return refuse(path, "was written by a newer version of oklog (format " +
@@ -269,7 +269,7 @@ bool data_directory::is_housekeeping(const std::string& name) {
     // With what an interrupted write left of it.
     if (name == ours || name == std::string(ours) + ".tmp") return true;
   }
-  return name == "losses.json.damaged";
+  return name == "losses.json.damaged" || name == "roster.json.damaged";
 }
 
 result<> data_directory::rewrite(const std::string& id, unsigned also_uses) {

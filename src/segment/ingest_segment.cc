@@ -16,7 +16,7 @@ namespace oklog {
 namespace {
 
 // The flush trailer: see docs/dev/format.md.
-constexpr std::size_t trailer_bytes = 64;
+constexpr std::size_t trailer_bytes = flush_trailer_bytes;
 constexpr std::uint16_t trailer_version = 1;
 constexpr std::size_t trailer_at_offset = 40;
 constexpr std::size_t trailer_at_hash = trailer_bytes - 8;

@@ -620,6 +620,7 @@ void process::impl::make_upkeep() {
   parts.open_to_others = open_to_others(config_);
   if (columns_) parts.columns = [this] { return column_notes(); };
   parts.features = &*features_;
+  parts.documents = documents_.get();
   parts.bucket = queries_->local.bucket();
   parts.local = agent_.get();
   parts.config = config_state_;

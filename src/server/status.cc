@@ -304,6 +304,12 @@ void status_reporter::add_reports_of_parts(api::node_status& s) const {
     add_notices(s.attention, "local_input_failing", of_.local->attention());
     if (of_.local->keeps_old_defaults()) s.notes.push_back(make_notice("local_old_defaults"));
   }
+  if (const std::string file = of_.documents->damaged_file(); !file.empty()) {
+    s.attention.push_back(make_notice("documents_damaged", {{"file", file}}));
+  }
+  if (const std::string file = of_.st ? of_.st->roster().damaged_file() : ""; !file.empty()) {
+    s.attention.push_back(make_notice("roster_damaged", {{"file", file}}));
+  }
   if (of_.config != nullptr) add_notices(s.attention, config_notices(*of_.config));
   add_notices(s.attention, of_.tls->attention());
   add_notices(s.attention, "foreign_node_refused", refusals_of(*of_.members, env_.clock.boot()));

@@ -86,6 +86,7 @@ class status_reporter final : public api::status_service {
     std::function<std::vector<api::notice>()> columns;  // null without a store
     const own_agent* local = nullptr;                   // the built-in agent
     const feature_set* features = nullptr;
+    const document_keeper* documents = nullptr;
   };
   status_reporter(env::environment env, parts of, metrics_registry& registry);
 

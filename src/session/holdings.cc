@@ -28,8 +28,11 @@ result<> read_topics(std::string_view list, holdings& into) {
 }
 
 result<> read_word(const word& w, holdings& into) {
-  const std::pair<std::string_view, std::uint64_t*> numbers[] = {
-      {"at", &into.at_ms}, {"until", &into.until_ms}, {"lines", &into.lines}};
+  const std::pair<std::string_view, std::uint64_t*> numbers[] = {{"at", &into.at_ms},
+                                                                 {"until", &into.until_ms},
+                                                                 {"lines", &into.lines},
+                                                                 {"spool", &into.spool},
+                                                                 {"new", &into.new_spool_ms}};
   for (const auto& [name, number] : numbers) {
     if (w.name == name) {
       TRY_LET(*number, read_number(w.value, name));
@@ -59,6 +62,8 @@ void holdings::add(const holdings& other) {
     at_ms = other.at_ms;
     lines = other.lines;
     leaving = other.leaving;
+    spool = other.spool;
+    new_spool_ms = other.new_spool_ms;
   }
   until_ms = std::max(until_ms, other.until_ms);
   any_topic = any_topic || other.any_topic;
@@ -76,6 +81,8 @@ std::string format(const holdings& h) {
   for (const std::string& topic : h.topics) list += (list.empty() ? "" : ",") + topic;
   if (h.any_topic) list += (list.empty() ? "" : ",") + std::string(all_topics);
   if (!list.empty()) put_word(out, "topics", list);
+  if (h.spool != 0) put_word(out, "spool", h.spool);
+  if (h.new_spool_ms != 0) put_word(out, "new", h.new_spool_ms);
   if (h.leaving) put_word(out, "leaving", 1);
   return out + '\n';
 }

@@ -1217,7 +1217,7 @@ void store_log::replace(const compacted& done, bool at_rest, const erased_ptr& l
 }
 
 wall_time store_log::old_by() const {
-  const bool doubted = held_ || frozen_ || clock_->boot() < doubted_until_;
+  const bool doubted = retention_held() || frozen_ || clock_->boot() < doubted_until_;
   const bool trusted = clock_offset_ && !doubted && !watch_.jumped(clock_->now(), clock_->boot());
   if (!trusted) return {};
   return clock_->now() + std::min(*clock_offset_, duration::zero());

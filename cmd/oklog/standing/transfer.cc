@@ -61,16 +61,27 @@ std::string usual_transfer_state() {
 // such as "an hour ago" would advance with each restart and leave a gap.
 result<std::uint64_t> settle_begin(env::filesystem& fs, const std::string& directory,
                                    std::uint64_t from_ms) {
-  const auto noted = env::read_file(fs, directory + "/" + begin_name, 64);
+  // Older versions wrote only the number, and ignore the hash that follows it.
+  const auto checked = [](std::uint64_t ms) {
+    return std::to_string(ms) + " " + to_hex(xxh3_128(std::to_string(ms))) + "\n";
+  };
+  const std::string path = directory + "/" + begin_name;
+  const auto noted = env::read_file(fs, path, 64);
   if (noted) {
     std::string_view text = *noted;
     const auto before = take_number<std::uint64_t>(text);
-    if (before && *before <= from_ms) return *before;
+    if (!before || (text != "\n" && *noted != checked(*before))) {
+      return fail(errc::corruption, path +
+                                        " is damaged. Delete it, and run this command again with "
+                                        "-from set to the time at which the output first began");
+    }
+    if (*before <= from_ms && text != "\n") return *before;
+    from_ms = std::min(from_ms, *before);
   } else if (noted.error().code != errc::not_found) {
     return noted.error();
   }
   TRY(fs.make_dirs(directory));
-  TRY(env::write_file(fs, directory, begin_name, std::to_string(from_ms) + "\n"));
+  TRY(env::write_file(fs, directory, begin_name, checked(from_ms)));
   return from_ms;
 }
 

@@ -258,6 +258,19 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"erasure_stopped",
      "erasure {id} has stopped erasing further lines because this version of oklog interprets its "
      "query differently. Start a new erasure, then run `oklog erase end {id}`"},
+    {"documents_damaged",
+     "the cluster's settings, such as alerts, outputs and retention rules, are missing on this "
+     "node, because documents.json was damaged and no other node has supplied a replacement yet. "
+     "Start the other nodes, or stop this node and copy documents.json from a backup into the "
+     "directory of {file}. To continue without those settings, create your retention rules again "
+     "and then delete {file}"},
+    {"roster_damaged",
+     "roster.json was damaged and no other store has supplied a replacement yet, so this node may "
+     "not know of all stores or of earlier losses. Start the other stores. If there are none, "
+     "delete {file}, which does not affect any stored lines"},
+    {"keep_rules_lost",
+     "no lines expire on this node while documents.json is damaged, because there is no keep.json "
+     "that says which retention rules exist. The size limit still applies"},
     {"erasure_damaged",
      "the erasure file {file} is damaged and no other node has supplied a replacement yet, so the "
      "erased lines may reappear. Start the other nodes, or restore the file from a backup"},

@@ -222,6 +222,10 @@ class roster {
   // A store judges for itself what it knew (`own`).
   bool forget_old(const ulid& own);
   bool retire(const ulid& id, const retirement& r);
+  // Lets `edit` correct the entries of a roster that was just read, without changing their IDs.
+  void edit_stores(const auto& edit) {
+    for (auto& [id, e] : stores_) edit(e);
+  }
 
   friend bool operator==(const roster&, const roster&) = default;
 

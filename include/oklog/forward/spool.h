@@ -51,6 +51,7 @@ struct spool_damage {
   std::uint64_t bytes = 0;                 // Bytes that could not be parsed at all.
   std::uint64_t torn = 0;                  // Bytes of an incomplete write at the end.
   bool empty_file = false;                 // If true, some file had no readable entry at all.
+  bool no_files = false;                   // If true, the spool is new or its files were deleted.
   std::vector<std::string> refused_files;  // Unreadable files in refused/.
 };
 

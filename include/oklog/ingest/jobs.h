@@ -13,6 +13,7 @@
 
 #include "oklog/base/hash.h"
 #include "oklog/ingest/receiver.h"
+#include "oklog/ingest/synced_counts.h"
 #include "oklog/record/erased_records.h"
 #include "oklog/segment/directory.h"
 #include "oklog/segment/ingest_segment.h"
@@ -37,6 +38,7 @@ struct write_job {
   void run();
 
   env::filesystem* fs = nullptr;
+  synced_counts counts;
   std::string dir;
   std::string id;  // of the segment; its file is made where there is no writer
   std::uint64_t preallocate_bytes = 0;
@@ -67,6 +69,7 @@ struct flush_job {
   void run();
 
   env::filesystem* fs = nullptr;
+  synced_counts counts;
   std::string dir;
   std::string id;
   std::unique_ptr<ingest_segment_writer> writer;
@@ -92,6 +95,7 @@ struct move_job {
     result<> outcome;
   };
   env::filesystem* fs = nullptr;
+  synced_counts counts;
   data_directory* dir = nullptr;
   std::vector<step> steps;
 };
@@ -121,6 +125,7 @@ struct pack_job {
   void run();
 
   env::filesystem* fs = nullptr;
+  synced_counts counts;
   std::string dir;
   std::string old_id;
   std::string old_name;     // of its file

@@ -207,6 +207,10 @@ inline constexpr auto kind_table = std::to_array<kind>({
     {"spool_damaged", lost, origin::agent,
      "the agent could not read {lines} from its spool {subject}, because {reason}",
      "Check that disk, unless the machine crashed or the agent was killed at that time"},
+    {"spool_missing", lost, origin::agent,
+     "the agent on {subject} started without its former spool, so it may store lines again, and "
+     "any lines that were waiting in that spool are lost",
+     "Keep the -spool directory on a disk that survives restarts, and do not delete its files"},
     {"lines_undelivered", lost, origin::agent, "the agent may have lost {lines}, because {reason}",
      "Send these lines again unless they came from a followed file or a queue. A spool on disk "
      "(-spool) keeps lines until a node has acknowledged them"},

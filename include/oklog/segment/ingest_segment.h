@@ -18,6 +18,8 @@ namespace oklog {
 
 class ingest_labels;
 
+inline constexpr std::size_t flush_trailer_bytes = 64;
+
 struct flush_trailer {
   std::uint32_t shard = 0;
   std::uint32_t blocks = 0;

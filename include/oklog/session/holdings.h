@@ -29,6 +29,8 @@ struct holdings {
   std::vector<std::string> topics;  // The topics that the agent has sent to, sorted.
   bool any_topic = false;           // True if `topics` is incomplete.
   bool leaving = false;             // True if the agent is exiting and has no lines left.
+  std::uint64_t spool = 0;          // A hash of the spool's path, or 0 if it holds no positions.
+  std::uint64_t new_spool_ms = 0;   // The time of this run's start, if the spool was empty then.
 
   // Merges two reports. Progress never moves backwards, and the later report supplies the agent's
   // details. REQUIRES: both reports are from the same agent.

@@ -269,7 +269,9 @@ class store_log {
   wall_time old_by() const;
   // While held, nothing is removed or left unstored: the rules may not be known yet.
   void hold_retention(bool on) { held_ = on; }
-  bool retention_held() const { return held_; }
+  // While expiry is paused, nothing is too old, but the size limit still applies.
+  void pause_expiry(bool on) { expiry_paused_ = on; }
+  bool retention_held() const { return held_ || expiry_paused_; }
   // The first step of a pass. It notes what the limit on size is about to cut and, if
   // floors_come_first(), raises the floors for what is to go. If it returns true, removed() must be
   // written down and told before begin_retention() (rule B4).
@@ -413,6 +415,7 @@ class store_log {
   bool rules_given_ = false;
   const bucket_copies* bucket_ = nullptr;
   bool held_ = false;
+  bool expiry_paused_ = false;
   removal_floors removed_;
   size_ledger sizes_;
   bool floors_first_ = false;

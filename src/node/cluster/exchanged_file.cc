@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/env/state_file.h"
 #include "oklog/env/task_group.h"
 
 namespace oklog::node {
@@ -25,7 +26,7 @@ env::awaitable<result<bool>> exchanged_file::change(const change_steps& steps) {
     if (steps.write) return steps.write();
     TRY_LET(const std::optional<std::string> text, steps.encode());
     if (!text) return false;
-    TRY(env::write_file(env_.fs, dir_, name_, *text));
+    TRY(env::write_state(env_.fs, dir_, name_, *text));
     return true;
   };
   auto changed = co_await env::offload(env_.loop, write);

@@ -18,6 +18,7 @@
 #include "oklog/env/repeat.h"
 #include "oklog/env/resolve.h"
 #include "oklog/env/secret_file.h"
+#include "oklog/env/state_file.h"
 
 namespace oklog::node {
 
@@ -369,12 +370,13 @@ std::optional<cluster_memory::contents> parse_memory(const std::string& text) {
 env::awaitable<void> cluster_memory::open(std::string dir) {
   dir_ = std::move(dir);
   const std::string path = dir_ + "/" + cluster_memory_name;
-  const auto read = [&] { return env::read_file(env_.fs, path, memory_bytes_max); };
+  const auto read = [&] { return env::read_state(env_.fs, path, memory_bytes_max); };
   const auto text = co_await env::offload(env_.loop, read);
   if (!text && text.error().code == errc::not_found) co_return;
-  const auto parsed = text ? parse_memory(*text) : std::nullopt;
+  const auto parsed = text ? parse_memory(text->json) : std::nullopt;
   if (parsed) {
     kept_ = *parsed;
+    lacks_checksum_ = !text->verified;
     co_return;
   }
   env_.log.warn("cannot read this node's cluster ID, so it will get the ID from its peers",
@@ -382,12 +384,13 @@ env::awaitable<void> cluster_memory::open(std::string dir) {
 }
 
 env::awaitable<void> cluster_memory::keep(contents what) {
-  if (what == kept_) co_return;
+  if (what == kept_ && !lacks_checksum_) co_return;
   const std::string text = to_json(what);
-  const auto write = [&] { return env::write_file(env_.fs, dir_, cluster_memory_name, text); };
+  const auto write = [&] { return env::write_state(env_.fs, dir_, cluster_memory_name, text); };
   const auto written = co_await env::offload(env_.loop, write);
   if (written) {
     kept_ = std::move(what);
+    lacks_checksum_ = false;
   } else if (!failing_) {
     env_.log.warn("cannot save this node's cluster ID; will try again",
                   {{"path", dir_ + "/" + cluster_memory_name}, {"err", written.error().what}});

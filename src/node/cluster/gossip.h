@@ -70,6 +70,7 @@ class cluster_memory {
   env::environment env_;
   std::string dir_;
   contents kept_;
+  bool lacks_checksum_ = false;  // True if an older version wrote the file.
   bool failing_ = false;
 };
 

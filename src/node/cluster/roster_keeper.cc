@@ -4,8 +4,10 @@
 #include <tuple>
 
 #include "node/cluster/ask_members.h"
+#include "node/cluster/future_cutoffs.h"
 #include "oklog/cluster/node_name.h"
 #include "oklog/cluster/rules.h"
+#include "oklog/env/state_file.h"
 #include "oklog/query/query.h"
 #include "oklog/store/retention.h"
 
@@ -43,21 +45,30 @@ roster_keeper::roster_keeper(env::environment env, membership& members, options 
 env::awaitable<result<>> roster_keeper::open() {
   file_.set_directory(options_.dir);
   const std::string path = file_.path();
-  const auto text = co_await env::offload(
-      env_.loop, [&] { return env::read_file(env_.fs, path, api::roster_bytes_max); });
-  if (!text && text.error().code != errc::not_found) co_return with_context(path, text.error());
-  if (text) {
-    auto read = api::parse_roster(*text);
-    if (!read) {
-      co_return fail(errc::invalid,
-                     path +
-                         " is damaged. Remove the file, and this node will fetch it from the other "
-                         "stores. If there are no other stores, restore it from a backup");
-    }
+  state_text text;
+  const auto load = [&]() -> result<cluster::roster> {
+    TRY_LET(text, env::read_state(env_.fs, path, 2 * api::roster_bytes_max));
+    return api::parse_roster(text.json);
+  };
+  auto read = co_await env::offload(env_.loop, load);
+  if (read) {
     kept_ = std::move(*read);
+    // If the checksum is right, it is the clock that is wrong.
+    if (!text.verified && reject_future_cutoffs(kept_)) text.json = api::to_json(kept_);
+  } else if (read.error().code == errc::corruption) {
+    const auto move = [&] { return env::set_aside_state(env_.fs, options_.dir, roster_name); };
+    CO_TRY(co_await env::offload(env_.loop, move));
+    env_.log.error(
+        "roster.json is damaged, so this node will fetch it from the other stores. If there are no "
+        "other stores, follow the advice of `oklog status`",
+        {{"put_aside", path + env::damaged_state_suffix}});
+  } else if (read.error().code != errc::not_found) {
+    co_return with_context(path, read.error());
   }
+  const auto look = [&] { return env::has_damaged_state(env_.fs, path); };
+  file_damaged_ = co_await env::offload(env_.loop, look);
   if (kept_.store(options_.own) != nullptr) {
-    on_disk_.emplace(*text);
+    on_disk_.emplace(text.json);
     restored_ = self().starts > options_.starts;
     opened_ = {self().epoch, self().revision};
     const auto now = static_cast<std::uint64_t>(unix_ms(env_.clock.now()));
@@ -72,6 +83,34 @@ env::awaitable<result<>> roster_keeper::open() {
     damaged_start_ = std::max(options_.starts, self().damaged_start + 1);
   }
   co_return result<>{};
+}
+
+bool roster_keeper::reject_future_cutoffs(cluster::roster& r) {
+  if (!clear_future_cutoffs(r, env_.clock.now() + clock_lead_)) return false;
+  if (!std::exchange(future_cutoff_logged_, true)) {
+    env_.log.warn("a roster contains a retention cutoff in the future, which is being ignored");
+  }
+  return true;
+}
+
+std::string roster_keeper::damaged_file() const {
+  return file_damaged_ ? file_.path() + env::damaged_state_suffix : "";
+}
+
+// The damaged file is what keeps the problem alive across restarts, so it is deleted once replaced.
+env::awaitable<void> roster_keeper::check_damage() {
+  if (!file_damaged_) co_return;
+  const auto is_source = [this](const ulid& id) {
+    const cluster::store_entry* const e = kept_.store(id);
+    return e != nullptr && e->admitted && e->introduced;
+  };
+  const bool replaced = std::ranges::any_of(file_.confirmed(), is_source);
+  const std::string path = file_.path();
+  const auto look = [&] {
+    if (replaced) (void)env_.fs.remove(path + env::damaged_state_suffix);
+    return env::has_damaged_state(env_.fs, path);
+  };
+  file_damaged_ = co_await env::offload(env_.loop, look);
 }
 
 void roster_keeper::open_site(std::string site) {
@@ -103,6 +142,7 @@ env::awaitable<void> roster_keeper::run() {
     co_await keep([this](cluster::roster& r) { return take_news(r); });
     if (on_disk_) co_await file_.exchange_with_some(other_stores());
     if (restored_) continue;
+    co_await check_damage();
     co_await tell_another_site();
     look_at_clock();
     const auto common_ms = unix_ms(env_.clock.now() + clocks_.error());
@@ -220,6 +260,8 @@ env::awaitable<void> roster_keeper::take(ulid store, std::uint64_t epoch,
                                          api::roster_client::answer got) {
   clocks_.look(env_.clock.now(), env_.clock.boot());
   if (got.clock_offset) clocks_.note(store, *got.clock_offset);
+  clock_lead_ = std::max(clock_lead_, got.clock_offset.value_or(duration::zero()));
+  if (got.theirs) reject_future_cutoffs(*got.theirs);
   const cluster::roster* const theirs = got.theirs ? &*got.theirs : nullptr;
   const cluster::store_entry* us = theirs ? theirs->store(options_.own) : nullptr;
   const bool known = theirs == nullptr || (us != nullptr && us->epoch == epoch);
@@ -254,6 +296,7 @@ result<api::written_roster> roster_keeper::on_disk() const {
 }
 
 env::awaitable<result<api::written_roster>> roster_keeper::exchange(cluster::roster theirs) {
+  reject_future_cutoffs(theirs);
   look_for_own(theirs);
   const cluster::formats needed = members_.in_force();
   const auto done =

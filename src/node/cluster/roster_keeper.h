@@ -85,6 +85,8 @@ class roster_keeper final : public api::roster_service, private exchange_protoco
   const cluster::roster& roster() const { return kept_; }
   const cluster::store_entry& self() const { return *kept_.store(options_.own); }
   // Goes up with each change.
+  // Returns the path of a damaged roster that no other store has replaced yet, or "".
+  std::string damaged_file() const;
   std::uint64_t version() const { return file_.version(); }
 
   // What that ingester has said, when it was asked at `asked`. One that may hold older records than
@@ -181,6 +183,8 @@ class roster_keeper final : public api::roster_service, private exchange_protoco
   bool settled() const;
   std::optional<duration> fixed_pause() const;
   void look_at_clock();
+  bool reject_future_cutoffs(cluster::roster& r);  // Returns true if there were any.
+  env::awaitable<void> check_damage();
 
   // What the membership and the other stores change in the roster.
   bool take_news(cluster::roster& r);
@@ -239,6 +243,9 @@ class roster_keeper final : public api::roster_service, private exchange_protoco
   cluster::column_choice columns_ = cluster::column_choice::none;
   cluster::column_choice templates_ = cluster::column_choice::none;
   peer_clocks clocks_;
+  duration clock_lead_{};  // The most that another store's clock has been ahead of this one's.
+  bool future_cutoff_logged_ = false;
+  bool file_damaged_ = false;
   bool restored_ = false;
   bool queue_restored_ = false;
   bool leaving_ = false;

@@ -50,6 +50,10 @@ void add_gaps(storer& st, std::uint64_t from_ms, std::uint64_t to_ms, coverage& 
                             (quarantined == 1 ? " damaged file is" : " damaged files are") +
                             " in the store's quarantine");
   }
+  if (!st.roster().damaged_file().empty()) {
+    covered.add_missing(gap_kind::unknown_nodes,
+                        "its roster.json was damaged, so it may not know of all stores");
+  }
   const std::string doubt = st.roster().doubt();
   if (!doubt.empty()) covered.add_missing(gap_kind::unknown_nodes, doubt);
 }

@@ -4,7 +4,9 @@
 
 #include "node/documents/machine_reach.h"
 #include "oklog/api/saved_documents.h"
+#include "oklog/base/json.h"
 #include "oklog/document/refusals.h"
+#include "oklog/env/state_file.h"
 
 namespace oklog::node {
 
@@ -17,6 +19,7 @@ constexpr std::size_t fetches_max = 32;
 // This allows for JSON escapes and for twice the total size limit of documents, because both sides
 // of a network split may have reached that limit.
 constexpr std::uint64_t file_bytes_max = std::uint64_t{256} << 20;
+constexpr const char* damaged_key = "damaged_ms";
 
 }  // namespace
 
@@ -45,38 +48,86 @@ env::awaitable<result<>> document_keeper::open(std::string dir, ulid own) {
   file_.set_directory(std::move(dir));
   own_ = own;
   const std::string path = file_.path();
-  std::optional<document::document_set> read;
+  state_text text;
+  document::document_set read;
   const auto load = [&]() -> result<> {
-    TRY_LET(const std::string text, env::read_file(env_.fs, path, file_bytes_max));
-    TRY_LET(read, document::document_set::parse(text));
+    TRY_LET(text, env::read_state(env_.fs, path, file_bytes_max));
+    TRY_LET(read, document::document_set::parse(text.json));
     return {};
   };
   const auto loaded = co_await env::offload(env_.loop, load);
   if (loaded) {
-    kept_ = std::make_shared<const api::written_documents>(std::move(*read));
+    kept_ = std::make_shared<const api::written_documents>(std::move(read));
     in_force_.set(static_cast<double>(kept_->all.size()));
   } else if (loaded.error().code == errc::corruption) {
-    co_return co_await set_aside(path, loaded.error());
+    const auto move = [&] {
+      return env::set_aside_state(env_.fs, file_.directory(), documents_name);
+    };
+    CO_TRY(co_await env::offload(env_.loop, move));
+    env_.log.error(
+        "the documents of the cluster (managed outputs, alerts and other configuration) could not "
+        "be read, so this node will fetch them from the other nodes. If there are no other nodes, "
+        "follow the advice of `oklog status`",
+        {{"put_aside", path + env::damaged_state_suffix}, {"err", loaded.error().what}});
   } else if (loaded.error().code != errc::not_found) {
     co_return with_context(path, loaded.error());
   }
+  const auto look = [&] { return env::has_damaged_state(env_.fs, path); };
+  const bool has_damaged = co_await env::offload(env_.loop, look);
+  if (has_damaged) {
+    damaged_ms_ = loaded ? count_in(parse_json(text.json), damaged_key)
+                         : static_cast<std::uint64_t>(unix_ms(env_.clock.now()));
+  }
+  // This adds a checksum to the file of an older version, or records the damage.
+  if (loaded ? !text.verified : has_damaged) co_await rewrite();
   co_return result<>{};
 }
 
-env::awaitable<result<>> document_keeper::set_aside(std::string path, error why) {
-  const std::string aside = path + ".damaged";
-  const auto move = [&]() -> result<> {
-    TRY(env_.fs.rename(path, aside));
-    return env_.fs.sync_dir(file_.directory());
+// The damage is recorded in the file itself, so that restoring the file also ends the problem.
+std::string document_keeper::file_text(const document::document_set& all) const {
+  std::string text = all.to_json();
+  if (damaged_ms_ == 0) return text;
+  return text.insert(1,
+                     "\"" + std::string(damaged_key) + "\":" + std::to_string(damaged_ms_) + ",");
+}
+
+env::awaitable<void> document_keeper::rewrite() {
+  exchanged_file::change_steps steps;
+  steps.encode = [this]() -> result<std::optional<std::string>> {
+    return std::optional(file_text(kept_->all));
   };
-  const auto moved = co_await env::offload(env_.loop, move);
-  if (!moved) co_return with_context(path + " is damaged, and cannot be renamed", moved.error());
-  env_.log.error(
-      "the documents of the cluster (managed outputs, alerts and other configuration) could not be "
-      "read, so this node will fetch them from the other nodes. If there are no other nodes, "
-      "restore the file from a backup",
-      {{"put_aside", aside}, {"err", why.what}});
-  co_return result<>{};
+  steps.commit = [] {};
+  const result<bool> written = co_await file_.change(steps);
+  if (written) co_return;
+  env_.log.warn("cannot update documents.json", {{"err", written.error().what}});
+}
+
+std::string document_keeper::damaged_file() const {
+  return damaged_ms_ == 0 ? "" : file_.path() + env::damaged_state_suffix;
+}
+
+// A node that is new, or whose file is damaged too, has no version from before the damage.
+bool document_keeper::has_replacement() const {
+  if (!pulled_once_) return false;
+  for (const auto& [kind, rules] : kinds_) {
+    for (const auto& [name, newest] : kept_->all.all_newest(kind)) {
+      if (kept_->all.history({kind, name}).back().written_ms < damaged_ms_) return true;
+    }
+  }
+  return false;
+}
+
+env::awaitable<void> document_keeper::check_damage() {
+  if (damaged_ms_ == 0) co_return;
+  const std::string path = file_.path();
+  const auto look = [&] { return env::has_damaged_state(env_.fs, path); };
+  const bool has_damaged = co_await env::offload(env_.loop, look);
+  // A write in progress reads `damaged_ms_` in the thread pool.
+  if (file_.writing() || (has_damaged && !has_replacement())) co_return;
+  damaged_ms_ = 0;
+  env_.log.info(has_damaged ? "another node has replaced the damaged documents"
+                            : "the damaged documents were deleted, so their loss is accepted");
+  co_await rewrite();
 }
 
 env::awaitable<result<bool>> document_keeper::change(change_fn fn) {
@@ -87,7 +138,7 @@ env::awaitable<result<bool>> document_keeper::change(change_fn fn) {
     TRY_LET(const bool differs, fn(all));
     if (!differs) return std::optional<std::string>();
     next = std::make_shared<const api::written_documents>(std::move(all));
-    return std::optional(next->all.to_json());
+    return std::optional(file_text(next->all));
   };
   steps.commit = [&] {
     kept_ = std::move(next);
@@ -119,6 +170,7 @@ env::awaitable<void> document_keeper::run() {
     const bool stopped = co_await env::is_cancelled();
     if (stopped) break;
     co_await file_.exchange_with_some(others());
+    co_await check_damage();
     co_await file_.pause(changed_, fixed_pause());
   }
 }

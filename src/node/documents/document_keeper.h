@@ -82,7 +82,7 @@ class document_keeper final : public api::document_service,
     has_other_nodes_ = std::move(has_other_nodes);
   }
   // Loads the documents from the data directory `dir`. `own` is this node's ID. A damaged file is
-  // renamed, because other nodes have replicas. The node must not start if this fails.
+  // renamed, and damaged_file() names it. The node must not start if this fails.
   env::awaitable<result<>> open(std::string dir, ulid own);
   // Exchanges documents with other nodes until the task is stopped.
   env::awaitable<void> run();
@@ -112,6 +112,9 @@ class document_keeper final : public api::document_service,
   std::uint64_t version() const { return file_.version(); }
   // Returns false while this node may be missing changes that other nodes have.
   bool caught_up() const;
+  // Returns the path of a damaged file whose documents are missing, or "". They are missing until
+  // another node supplies them, or an admin restores `documents.json` or deletes the damaged file.
+  std::string damaged_file() const;
   // Returns true if the peer is known to have all of this node's documents.
   bool shared_with(const ulid& peer) const { return file_.confirmed().contains(peer); }
 
@@ -144,7 +147,11 @@ class document_keeper final : public api::document_service,
 
   static result<> check_room(const kind_rules& rules, const document::document_set& all,
                              const document::title& of);
-  env::awaitable<result<>> set_aside(std::string path, error why);
+  // Writes the file even though the documents have not changed. An error is only logged.
+  env::awaitable<void> rewrite();
+  std::string file_text(const document::document_set& all) const;
+  bool has_replacement() const;
+  env::awaitable<void> check_damage();
   // `fn` runs in the thread pool and returns true if it changed anything.
   env::awaitable<result<bool>> change(change_fn fn);
   // Returns the other live nodes that support documents.
@@ -170,6 +177,8 @@ class document_keeper final : public api::document_service,
   env::event changed_;
   std::vector<std::function<void()>> listeners_;
   bool pulled_once_ = false;
+  // The Unix time at which the file was found damaged, or 0 if no documents are missing.
+  std::uint64_t damaged_ms_ = 0;
   std::size_t fetches_ = 0;  // The number of running fetches that other nodes requested.
   gauge in_force_;
 };

@@ -33,12 +33,26 @@ void report_if_stuck(const env::environment& env, const session::holdings& h, bo
                 .lasted = lasted});
 }
 
+// An agent whose whole spool was deleted cannot know that it has run before, but the node may.
+void report_if_spool_is_missing(ingester& in, const session::holdings& h) {
+  const auto known = in.holdings().all().find(h.agent);
+  if (h.new_spool_ms == 0 || known == in.holdings().all().end()) return;
+  const session::holdings& before = known->second.said;
+  // Agents with the same ID may be running side by side.
+  const bool overlaps = before.at_ms > h.new_spool_ms;
+  if (before.spool != h.spool || before.new_spool_ms == h.new_spool_ms || overlaps) return;
+  loss::report(
+      in.environment(), "spool_missing",
+      {.subject = agent_name(h), .topic = before.topics.size() == 1 ? before.topics.front() : ""});
+}
+
 }  // namespace
 
 // Old lines use another session, so only the reports show that a backlog is moving.
 void agent_watch::hear(session::holdings now) {
   const bool has_moved = now.lines < last_.lines || now.until_ms > last_.until_ms;
   const bool was_waiting = last_.lines > set_aside_;
+  if (last_.agent.empty()) report_if_spool_is_missing(in_, now);
   last_ = now;
   in_.hear(std::move(now));
   if (has_moved || !was_waiting || has_problem_) note_progress();

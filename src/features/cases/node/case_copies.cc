@@ -4,6 +4,7 @@
 
 #include "node/cluster/ask_members.h"
 #include "node/notices.h"
+#include "oklog/env/state_file.h"
 
 namespace oklog::node {
 namespace {
@@ -128,10 +129,9 @@ void case_copies::add_status(api::node_status& s) const {
 }
 
 env::awaitable<void> case_copies::run() {
-  const std::string aside = of_.store.options().log.path + "/" + documents_name + ".damaged";
-  const auto look = [&] { return env_.fs.open_read(aside); };
-  const auto found = co_await env::offload(env_.loop, look);
-  documents_whole_ = !found && found.error().code == errc::not_found;
+  const std::string path = of_.store.options().log.path + "/" + documents_name;
+  const auto look = [&] { return !env::has_damaged_state(env_.fs, path); };
+  documents_whole_ = co_await env::offload(env_.loop, look);
   while (true) {
     const bool stopped = co_await env::is_cancelled();
     if (stopped) break;

@@ -8,6 +8,7 @@
 #include "features/keep/node/topic_usage.h"
 #include "node/notices.h"
 #include "oklog/base/size_text.h"
+#include "oklog/env/state_file.h"
 
 namespace oklog::node {
 namespace {
@@ -47,15 +48,17 @@ retention_rule_manager::retention_rule_manager(env::environment env, const membe
 
 env::awaitable<void> retention_rule_manager::open() {
   const std::string path = store_.options().log.path + "/" + rule_ledger_name;
-  const auto read = [&] { return env::read_file(env_.fs, path, ledger_bytes_max); };
-  const result<std::string> text = co_await env::offload(env_.loop, read);
-  const result<> loaded = text ? ledger_.load(*text) : result<>(text.error());
+  const auto read = [&] { return env::read_state(env_.fs, path, ledger_bytes_max); };
+  const result<state_text> text = co_await env::offload(env_.loop, read);
+  const result<> loaded = text ? ledger_.load(text->json) : result<>(text.error());
   if (!loaded && loaded.error().code != errc::not_found) {
     env_.log.warn(
         "cannot read which retention rules were in effect, so the delay before shorter periods "
         "apply starts again",
         {{"file", path}, {"err", loaded.error().what}});
   }
+  if (loaded && !text->verified) save_at_ = env_.clock.boot();
+  has_saved_rules_ = !ledger_.empty();
   unsure_until_ = env_.clock.boot() + delay_.disk;
   store_.log().hold_retention(true);
   take_documents();
@@ -66,6 +69,10 @@ bool retention_rule_manager::has_heard_others() const {
   if (!documents_.caught_up()) return false;
   if (std::ranges::any_of(members_.others(), in_service)) return true;
   return members_.doubt().empty() && store_.roster().roster().counted().size() <= 1;
+}
+
+bool retention_rule_manager::has_lost_rules() const {
+  return !has_saved_rules_ && !documents_.damaged_file().empty();
 }
 
 // Once enabled, the rules stay in effect even if an older node joins later (rule K30).
@@ -93,6 +100,7 @@ void retention_rule_manager::refresh() {
   }
   take_documents();
   hand_over();
+  store_.log().pause_expiry(has_lost_rules());
   store_.log().hold_retention(unsure_until_ || members_.hold().on);
   if (!unsure_until_) return;
   // Keep retention paused while it is unknown whether other stores already apply the rules.
@@ -156,10 +164,12 @@ env::awaitable<void> retention_rule_manager::ask_another_store() {
 }
 
 env::awaitable<void> retention_rule_manager::save() {
+  // The next start would mistake the rules that were added since the loss for all of the rules.
+  if (has_lost_rules()) co_return;
   const std::string text = ledger_.to_json();
   const std::string dir = store_.options().log.path;
   save_at_.reset();
-  const auto write = [&] { return env::write_file(env_.fs, dir, rule_ledger_name, text); };
+  const auto write = [&] { return env::write_state(env_.fs, dir, rule_ledger_name, text); };
   const result<> written = co_await env::offload(env_.loop, write);
   const bool failed_before = std::exchange(save_failing_, !written);
   if (written) co_return;
@@ -238,6 +248,7 @@ void retention_rule_manager::add_status(api::node_status& s, const bucket::conte
   for (const std::string& name : ledger_.unreadable()) {
     s.attention.push_back(make_notice("keep_rule_unreadable", {{"name", name}}));
   }
+  if (has_lost_rules()) s.notes.push_back(make_notice("keep_rules_lost"));
   if (has_documents_) {
     const std::vector<std::string> outdated = outdated_nodes();
     if (!outdated.empty()) s.notes.push_back(upgrade_notice(outdated));

@@ -54,6 +54,8 @@ class retention_rule_manager {
 
   void add_pending(api::node_status& s, const bucket::contents_ptr& listed);
   bool has_heard_others() const;
+  // Returns true if neither the documents nor `keep.json` can say which rules exist.
+  bool has_lost_rules() const;
   bool may_begin() const;
   void take_documents();
   void hand_over();
@@ -75,6 +77,7 @@ class retention_rule_manager {
   std::optional<boot_time> unsure_until_;  // Set while retention is paused at startup.
   bool has_documents_ = false;             // True if any "keep" documents exist.
   std::optional<boot_time> save_at_;       // Set while `keep.json` is out of date.
+  bool has_saved_rules_ = false;           // True if `keep.json` had any rules at startup.
   bool save_failing_ = false;
   boot_time ask_at_{};
   shortened_objects shortened_;
