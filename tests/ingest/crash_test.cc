@@ -25,6 +25,7 @@ void crash_everywhere(const sim::disk& disk, const harness& h, const promises& t
     const auto opened = after.open();
     INFO(opened);
     REQUIRE(opened);
+    if (!after.log->lost().none()) FAIL("a crash was reported as damage");
     const record_set found = after.seen();
     for (const auto& r : told.synced) {
       if (told.consumed.count(r) == 0 && found.count(r) == 0) FAIL("lost: " << r.second);

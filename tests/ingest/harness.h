@@ -34,7 +34,7 @@ inline std::vector<std::string> data_files(const sim::disk& disk) {
   std::vector<std::string> out;
   for (const std::string& f : disk.files()) {
     const bool ours = data_directory::is_housekeeping(f.substr(f.rfind('/') + 1));
-    if (!ours) out.push_back(f);
+    if (!ours && !f.starts_with("/data/segments/")) out.push_back(f);
   }
   return out;
 }

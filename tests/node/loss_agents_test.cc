@@ -197,6 +197,31 @@ const loss_scenario flipped_bit("spool_damaged", [] {
   return c.status_after(5s);
 });
 
+// Restarts the agent after deleting the files of its spool whose names end in `suffix`.
+json status_without_spool(std::string_view suffix) {
+  watched_agent c;
+  c.machine.disk().plant_file(agents_log, agents_line);
+  for (int start = 0; start < 2; ++start) {
+    c.follow();
+    (void)c.stop_agent();
+  }
+  CHECK(c.losses().empty());
+  for (const std::string& path : c.machine.disk().files()) {
+    if (!path.starts_with(c.how.spool) || !path.ends_with(suffix)) continue;
+    REQUIRE(c.machine.disk().remove(path));
+  }
+  c.follow();
+  json status = c.status_after(5s);
+  REQUIRE(c.losses().size() == 1);
+  CHECK(c.losses().front().times == 1);
+  return status;
+}
+const loss_scenario whole_spool_deleted("spool_missing", [] { return status_without_spool(""); });
+
+TEST_CASE("losses: an agent reports that its spool has lost its *.spool files", "[node]") {
+  CHECK_THAT(status_without_spool(".spool").dump(), Catch::Contains("may store lines again"));
+}
+
 const loss_scenario stopped_with_full_disk("lines_undelivered", [] {
   watched_agent c;
   c.pipe("first\n");

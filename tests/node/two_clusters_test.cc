@@ -4,6 +4,7 @@
 
 #include "node/cluster/gossip.h"
 #include "node/whole_nodes.h"
+#include "oklog/env/state_file.h"
 
 namespace oklog::node_test {
 namespace {
@@ -73,7 +74,7 @@ TEST_CASE("identity: cluster.json has the same format as in released versions", 
   auto& host = world.add_host("a");
   host.disk().plant_file("/data/cluster.json", released);
   const auto written = [&] {
-    return env::read_file(host.disk(), "/data/cluster.json", 4096).value();
+    return env::read_state(host.disk(), "/data/cluster.json", 4096).value().json;
   };
   node::cluster_memory memory(host.env());
   world.run(memory.open("/data"));

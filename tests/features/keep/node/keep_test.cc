@@ -292,6 +292,54 @@ TEST_CASE(
   CHECK(c.logged(0, "cannot read which retention rules") == damaged);
 }
 
+TEST_CASE("keep: without its documents, a node expires lines only by the rules in keep.json",
+          "[node]") {
+  keep_cluster c(1);
+  c.start_cluster();
+  c.send_hour(0, c.hour() - 30, 100, "line", "audit");
+  c.send_hour(0, c.hour() - 29, 100, "line", "web");
+  c.send_recent_lines();
+  REQUIRE(c.set(0, "topic=audit&disk=90d").status == 200);
+  REQUIRE(c.stop(0) == 0);
+  sim::disk& disk = c.host(0).disk();
+  const std::string dir = c.config[0].st.log.path;
+  disk.bit_flip(dir + "/documents.json", 3);
+  const bool rules_lost = GENERATE(false, true);
+  // "90d" is saved as 7776000000 ms.
+  if (rules_lost)
+    disk.bit_flip(dir + "/keep.json", disk.contents(dir + "/keep.json")->find("7776"));
+  c.config[0].st.log.retention.retain = 24h;
+  for (int start = 0; start < 2; ++start) {
+    if (start > 0) REQUIRE(c.stop(0) == 0);
+    REQUIRE(c.start(0));
+    REQUIRE(c.set(0, "topic=other&disk=" + std::to_string(10 + start) + "d").status == 200);
+    c.world.run_for(5min);
+    CHECK_THAT(c.warnings(0), Catch::Contains("documents_damaged"));
+    CHECK(c.says(0, "no lines expire on this node") == rules_lost);
+    CHECK(c.has_hour(0, 30));
+    CHECK(c.has_hour(0, 29) == rules_lost);
+  }
+  REQUIRE(c.set(0, "topic=audit&disk=90d").status == 200);
+  REQUIRE(disk.remove(dir + "/documents.json.damaged"));
+  c.world.run_for(5min);
+  CHECK(c.warnings(0) == "[]");
+  CHECK(c.has_hour(0, 30));
+  CHECK_FALSE(c.has_hour(0, 29));
+}
+
+TEST_CASE("keep: the size limit applies while the retention rules are lost", "[node]") {
+  keep_cluster c(1);
+  c.start_cluster();
+  c.send_hour(0, c.hour() - 30, 100);
+  c.send_recent_lines();
+  REQUIRE(c.stop(0) == 0);
+  c.host(0).disk().plant_file(c.config[0].st.log.path + "/documents.json", "");
+  c.config[0].st.log.retention.retain_bytes = 1;
+  REQUIRE(c.start(0));
+  CHECK(c.soon([&] { return !c.has_hour(0, 30); }));
+  CHECK(c.says(0, "no lines expire on this node"));
+}
+
 TEST_CASE("keep: a node that was down does not delete lines based on outdated rules", "[node]") {
   keep_cluster c(2);
   c.start_cluster();

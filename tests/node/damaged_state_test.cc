@@ -1,0 +1,85 @@
+// Tests that a damaged roster or documents file is replaced or reported, and never spreads.
+#include "node/whole_nodes.h"
+#include "oklog/api/roster_api.h"
+
+namespace oklog::node_test::damaged_state_tests {
+namespace {
+
+using namespace std::chrono_literals;
+
+const std::string roster_path = "data/store/roster.json";
+
+bool warns(whole_nodes& c, std::size_t node, const std::string& code) {
+  return nlohmann::json::parse(c.get(node, "/-/status"))["attention"].dump().find(code) !=
+         std::string::npos;
+}
+
+cluster::roster saved_roster(whole_nodes& c, std::size_t node) {
+  return api::parse_roster(c.host(node).disk().contents(roster_path).value()).value();
+}
+
+void settle(whole_nodes& c) {
+  c.start_all();
+  REQUIRE(c.all_see(c.config.size()));
+  c.world.run_for(20s);
+}
+
+TEST_CASE("damaged state: a roster is a problem until another store has replaced it", "[node]") {
+  whole_nodes c(2);
+  settle(c);
+  REQUIRE(c.stop(1) == 0);
+  REQUIRE(c.stop(0) == 0);
+  const std::string text = *c.host(0).disk().contents(roster_path);
+  c.host(0).disk().bit_flip(roster_path, text.find("\"floor\":0") + 8);
+  for (int start = 0; start < 2; ++start) {
+    if (start > 0) REQUIRE(c.stop(0) == 0);
+    REQUIRE(c.start(0));
+    c.world.run_for(2min);
+    CHECK(warns(c, 0, "roster_damaged"));
+    CHECK_THAT(c.get(0, query_target("format=json&summary&q=x")), Catch::Contains("partial"));
+  }
+  REQUIRE(c.start(1));
+  CHECK(c.soon([&] { return !warns(c, 0, "roster_damaged"); }));
+  CHECK(saved_roster(c, 0).counted().size() == 2);
+  for (const std::size_t node : {0U, 1U}) {
+    CHECK(saved_roster(c, node).floors().discarded.highest() == 0);
+  }
+}
+
+TEST_CASE("damaged state: a cutoff in the future is neither loaded nor accepted", "[node]") {
+  whole_nodes c(2);
+  settle(c);
+  const ulid id = parse_ulid(c.id(0)).value();
+  REQUIRE(c.stop(0) == 0);
+  const std::uint64_t now = unix_ms(c.host(1).env().clock.now()) / window_ms;
+  cluster::roster damaged = saved_roster(c, 0);
+  cluster::store_entry own = *damaged.store(id);
+  ++own.revision;
+  own.floor = now + 100'000;
+  own.removed = {topic_floors(now + 100'000), topic_floors(5, {{"web", now + 100'000}})};
+  REQUIRE(damaged.put(own));
+  c.host(0).disk().plant_file(roster_path, api::to_json(damaged));  // It has no checksum.
+  REQUIRE(c.post(1, "/store/_roster", api::to_json(damaged)) == 200);
+  const auto is_sound = [&](std::size_t node) {
+    const removal_floors all = saved_roster(c, node).floors();
+    return all.off_disk.highest() == 0 && all.discarded.highest() == 5;
+  };
+  CHECK(is_sound(1));
+  REQUIRE(c.start(0));
+  c.world.run_for(20s);
+  CHECK(is_sound(0));
+  CHECK(is_sound(1));
+}
+
+TEST_CASE("damaged state: a new node does not count as a replacement for the documents", "[node]") {
+  whole_nodes c(2);
+  c.host(0).disk().plant_file("data/store/documents.json", std::string(100, '\0'));
+  REQUIRE(c.start(0));
+  REQUIRE(c.start(1));
+  REQUIRE(c.all_see(2));
+  c.world.run_for(1min);
+  CHECK(warns(c, 0, "documents_damaged"));
+}
+
+}  // namespace
+}  // namespace oklog::node_test::damaged_state_tests
