@@ -39,7 +39,8 @@ TEST_CASE("damaged state: a roster is a problem until another store has replaced
     CHECK_THAT(c.get(0, query_target("format=json&summary&q=x")), Catch::Contains("partial"));
   }
   REQUIRE(c.start(1));
-  CHECK(c.soon([&] { return !warns(c, 0, "roster_damaged"); }));
+  c.world.run_for(30s);
+  CHECK_FALSE(warns(c, 0, "roster_damaged"));
   CHECK(saved_roster(c, 0).counted().size() == 2);
   for (const std::size_t node : {0U, 1U}) {
     CHECK(saved_roster(c, node).floors().discarded.highest() == 0);

@@ -101,6 +101,7 @@ class Damage(AgentCase):
                 ("*.spool", lambda data: bytes(len(data)), "lines may be stored twice or skipped", True),
                 ("cluster", lambda data: b"", "its lines will be sent to the first cluster that responds", True),
                 ("fleet", lambda data: data[:len(data) // 2], "fleet inputs are paused", True),
+                ("fleet", lambda data: data.replace(b'"nodes"', b'"nodds"'), "does not match its checksum", True),
                 ("fleet", lambda data: b"garbage", "The agent also gets a new ID", False)):
             self.until_logged("connected to the node that manages this agent")
             agent.terminate()

@@ -68,6 +68,16 @@ class Transfer(oklog.Case):
         self.assertIn(b"transferred 10 lines", self.once("-name", "docs", "-again").stderr)
         self.assertEqual([path for path in users if not os.path.exists(path)], [])
 
+    def test_a_damaged_start_time_stops_the_transfer_until_it_is_deleted(self):
+        self.n.forward(numbered("a", 10))
+        self.once("-name", "docs")
+        with open(os.path.join(self.state, "docs", "BEGIN"), "r+b") as f:
+            f.write(b"3")
+        self.assertIn(b"BEGIN is damaged. Delete it", self.once("-name", "docs").stderr)
+        os.remove(f.name)
+        self.assertEqual(self.once("-name", "docs").returncode, 0)
+        self.assertEqual(len(self.there()), 10)
+
     def test_a_transfer_follows_new_lines_stops_cleanly_and_resumes(self):
         self.n.forward(numbered("a", 100))
         with open(os.path.join(self.where, "log"), "wb") as log:
