@@ -267,7 +267,10 @@ dates agent_sink::today(input::stream_number of) {
   const std::uint64_t now = now_ms();
   const bool a_little = now < last_ms_ && last_ms_ - now < clock_back_max_ms;
   if (!a_little) last_ms_ = now;
-  return {last_ms_, followed_.contains(of) ? 0 : kept_dates_.since()};
+  if (followed_.contains(of)) return {last_ms_, 0};
+  const std::string& own = batcher_.topic_of(of);
+  const std::string& topic = own.empty() && !plain_topics_.dynamic ? plain_topics_.topic : own;
+  return {last_ms_, kept_dates_.for_sending(topic, now, false).since};
 }
 
 void agent_sink::set_clock(std::uint64_t ingester_ms, std::uint64_t since_ms) {
@@ -301,10 +304,16 @@ env::awaitable<input::date_limits> agent_sink::limits_for(std::string topic) {
 
 old_datings agent_sink::old_dates_in(const spooled_block& block,
                                      std::uint64_t refused_before) const {
+  // An ingester refuses such a block, and its refusal also corrects the agent's clock.
+  const bool awaits_refusal =
+      refused_before == 0 && !block.again && block.oldest_ms < kept_dates_.since();
   old_datings all;
   for (const sent_stream_ptr& s : block.streams) {
-    if (!is_followed_file(s->labels)) continue;
     old_dating how = kept_dates_.for_sending(s->topic, now_ms(), block.again);
+    if (!is_followed_file(s->labels)) {
+      if (awaits_refusal) continue;
+      how.to = now_ms();
+    }
     // Unless the block was refused, an ingester may have it, so its timestamps may change only
     // after that duplicate has expired (rule K5).
     if (refused_before == 0 && !may_restamp(block, how.since, duration::zero())) continue;

@@ -86,7 +86,7 @@ class agent_sink final : public input::sink {
   void set_plain_topics(plain_topics how);
   void set_line_bytes_max(std::uint64_t bytes);
   std::size_t line_bytes_max() const override { return line_bytes_max_; }
-  // Returns how to adjust the timestamps of lines from followed files that have expired or are
+  // Returns how to adjust the timestamps of lines that have expired in their topic or are
   // older than `refused_before`. The result is empty if `block` cannot contain such lines.
   old_datings old_dates_in(const spooled_block& block, std::uint64_t refused_before = 0) const;
   // Replaces a block whose timestamps were refused with a block that has new timestamps.

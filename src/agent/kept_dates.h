@@ -1,4 +1,4 @@
-// Tracks the stores' retention periods, and derives timestamps for the old lines of followed files.
+// Tracks the stores' retention periods, and derives timestamps for lines that are too old.
 // All times are Unix milliseconds on the ingesters' clock. This code does no I/O.
 #pragma once
 

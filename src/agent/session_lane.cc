@@ -234,7 +234,7 @@ env::awaitable<result<>> session_lane::send_block(session_ptr link, std::uint64_
   co_return co_await link->stream->write(out);
 }
 
-// Gives new timestamps to lines that were read from files but are too old to be stored. They either
+// Gives new timestamps to lines that are too old to be stored in their topic. They either
 // expired in the spool or were read before the agent knew the retention period. An ingester would
 // accept such lines if any topic is kept that long, but the stores would drop them.
 env::awaitable<bool> session_lane::redate_old_lines(const spooled_block& block,
