@@ -15,6 +15,7 @@ import released_entries
 import released_formats
 import released_levels
 import released_reading
+import released_rules
 import released_templates
 import s3_servers
 
@@ -115,6 +116,38 @@ class Stored(Case):
                 self.assertEqual(records(one.lines(*released.EVERYTHING, words.decode())), [r for r in answer if words in r[-1]])
             one.forward(b"a line of today\n")
             oklog.until(lambda n=one: n.metric("oklog_store_writes_templates"), "new lines to be stored as templates")
+
+
+class Rules(Case):
+    """Checks the rules, the queue and the backup of a node that ran version 0.7.0, whose files have no checksums."""
+
+    DATA = released.RELEASED / "60288135" / released_rules.RULES
+
+    def check(self, node, answer):
+        where = pathlib.Path(node.where)
+        self.assertEqual(records(node.lines(*released.EVERYTHING, *released_rules.TOPICS)), answer)
+        self.assertEqual(released.do(where, node, "config", "export"), (self.DATA / released_rules.SAVED_RULES).read_text())
+        released_formats.post(node, "topic=probes", "GET /healthz\nGET /ready")
+        self.assertEqual(node.lines("-topic", "probes"), b"GET /ready\n")
+        released_formats.post(node, "topic=web", "a panic of today")
+        oklog.until(lambda: "firing" in released.do(where, node, "alert", "list"), "the alert")
+        self.assertNotIn("damaged", node.log())
+
+    def test_the_rules_and_the_queued_lines_survive_an_upgrade(self):
+        answer = records(released.answer_of(self.DATA))
+        self.assertEqual(len(answer), released_rules.STORED_LINES + released_rules.QUEUED_LINES)
+        node = self.opened(self.DATA, released_rules.FLAGS)
+        oklog.until(node.queue_is_empty, "the queued lines to reach the store")
+        self.check(node, answer)
+
+    def test_the_rules_and_the_lines_can_be_restored_from_the_backup(self):
+        where = pathlib.Path(self.where)
+        shutil.copytree(self.DATA / "backup", where / "backup")
+        done = oklog.run("restore", str(where / "backup"), "-store.path", str(where / "store"))
+        self.assertEqual(done.returncode, 0, done.stderr)
+        node = self.node(*released_rules.FLAGS).start()
+        released.do(where, node, "restore", "resume", "-yes")
+        self.check(node, records(released.answer_of(self.DATA))[:released_rules.STORED_LINES])
 
 
 class GoesOn(Case):
