@@ -47,7 +47,7 @@ KEPT = re.compile("|".join([
 ]))
 
 # Extend this range after each release. The lookarounds exclude longer numbers, such as the address 10.0.1.0.
-OLD_VERSION = re.compile(r"(?<!\d)(?<!\d\.)0\.[1-6]\.0(?!\.?\d)")
+OLD_VERSION = re.compile(r"(?<!\d)(?<!\d\.)0\.[1-7]\.0(?!\.?\d)")
 MAY_NAME_OLD_VERSIONS = ("docs/upgrading.md", "docs/reference/older-versions.md", "docs/benchmarks.md",
                          "docs/reference/measurements.md", "docs/dev/")
 
@@ -133,7 +133,7 @@ def check_the_lint_itself() -> None:
     for name in ("CHANGELOG.md", "docs/upgrading.md", "docs/benchmarks.md", "docs/reference/measurements.md", "docs/dev/a.md"):
         assert not list(complaints(name, "Use 0.5.0.")), name
     assert len(list(complaints("docs/a.md", "v0.1.0 and `oklog:0.4.0-arm64`"))) == 2
-    assert not list(complaints("docs/a.md", "0.7.0, 0.50.0, 10.1.0, 10.0.1.0/24 and 0.1.0.7"))
+    assert not list(complaints("docs/a.md", "0.8.0, 0.50.0, 10.1.0, 10.0.1.0/24 and 0.1.0.7"))
 
 
 def main() -> int:

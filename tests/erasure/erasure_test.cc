@@ -216,6 +216,23 @@ TEST_CASE(
   }
 }
 
+TEST_CASE("erasure: a search for an erasure's values drops the field names of equality conditions",
+          "[erasure]") {
+  const auto as_values = [](const parameters& asked) {
+    return question_flags(question_as_values(erasure_of(asked).value()));
+  };
+  CHECK(as_values({{"where", "user=alice"}}) == "-q alice");
+  CHECK(as_values({{"where", "a=1"}, {"where", "b=2"}, {"topic", "web"}}) ==
+        "-q 1 -and 2 -topic web");
+  CHECK(as_values({{"search", "user=alice paid"}}) == R"(-search '"alice" paid')");
+  CHECK(as_values({{"search", "user:(alice OR bob) topic=web"}}) ==
+        R"(-search '("alice" OR "bob") topic=web')");
+  CHECK(as_values({{"search", "user:alice OR mail=a@b"}}) == R"(-search '("alice" OR "a@b")')");
+  for (const char* search : {"user!=1", "user>1", "topic=web", "alice", "user=a -paid"}) {
+    CHECK(as_values({{"search", search}}).empty());
+  }
+}
+
 TEST_CASE("E2: a negation is detected in any part of an erasure's query", "[erasure]") {
   const std::vector<parameters> excluding{{{"q", "a"}, {"not", "b"}},
                                           {{"q", "a"}, {"invert", "1"}},

@@ -248,7 +248,7 @@ class Forgotten(Case):
         oklog.until(lambda: oklog.run("bucket", "-store", nodes[0].api, "adopt", former).returncode == 0, "the adoption")
         self.upgrade(nodes)
         for node in nodes:
-            oklog.until(lambda n=node: b"are lost" in n.query(*LONG_AGO, "trace").stderr, "the note about lost lines")
+            oklog.until(lambda n=node: b"had not uploaded" in n.query(*LONG_AGO, "trace").stderr, "the note about lost lines")
         self.command(nodes[0], "bucket", "adopt", "-former", former)
         self.await_complete(nodes)
         self.assertIn("only to `oklog bucket adopt`", self.command(nodes[0], "bucket", "-former", code=2))

@@ -102,6 +102,19 @@ class Erase(oklog.Case):
         self.assertRegex(self.erase("paid", "-dry-run", code=2), "erase -q paid -dry-run .* erase -topic paid -dry-run ")
         self.assertIn("contains a password or another secret, add -once", dry)
 
+    def test_the_preview_counts_other_lines_that_contain_only_the_value_of_a_condition(self):
+        self.start()
+        self.n.forward(b'user=alice paid\nalice logged in\n{"owner":"alice"}\nGET /home/alice\nGET /?user=alice\n'
+                       b'mail=a@b.example sent\nGET /?to=a%40b.example\n')
+        oklog.until(lambda: self.count() == 27, "the lines to be stored")
+        for query in (("-where", "user=alice"), ("-search", "user=alice")):
+            dry = self.erase(*query, "-dry-run")
+            self.assertIn("1 other line contains the condition as plain text", dry)
+            self.assertIn("3 other lines contain the value outside the condition's field", dry)
+        self.assertIn("oklog erase -q alice -dry-run", self.erase("-where", "user=alice", "-dry-run"))
+        self.assertIn("1 other line contains the value", self.erase("-where", "mail=a@b.example", "-dry-run"))
+        self.assertNotIn("other line", self.erase("-q", "alice", "-dry-run"))
+
     def test_the_saved_query_of_an_erasure_is_deleted_if_the_once_flag_is_set_or_the_erase_end_command_is_run(self):
         self.start()
         self.assertIn("cannot be used with -once", self.erase("-q", "paid", "-once", "-allow-partial", "-yes", code=2))
