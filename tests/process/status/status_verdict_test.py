@@ -1,6 +1,7 @@
 """Checks that the text, JSON and exit code of `oklog status` agree with the node's own health verdict and metrics."""
 import dataclasses
 import json
+import pathlib
 import re
 import time
 import unittest
@@ -80,6 +81,14 @@ class Verdict(ClusterCase):
         except AssertionError as error:
             raise AssertionError(f"{error}: the stores have {counts} records, not {replicas * PARTITIONS} in all") from None
 
+    @staticmethod
+    def knows_placement(node, stores):
+        """Returns True once the store places replicas where they will stay. Results are complete before that. A replica
+        that is written earlier may be copied again, and the surplus then stays for at least two minutes (rule K13)."""
+        roster = json.loads(pathlib.Path(node.where, "store", "roster.json").read_text())
+        has_sites = "-site" not in node.flags or "replicas are now placed by site" in node.log()
+        return has_sites and sum(store["admitted"] for store in roster["stores"]) == stores
+
     def cluster(self, *members):
         """Starts a node for each tuple of name, command and flags."""
         nodes = []
@@ -87,6 +96,7 @@ class Verdict(ClusterCase):
             nodes.append(self.member(name, "-name", name, *flags, verb=verb, peer=nodes[0] if nodes else None).start())
         self.see(nodes, *["alive"] * len(nodes))
         self.formed(nodes)
+        oklog.until(lambda: all(self.knows_placement(n, len(nodes)) for n in nodes), "the stores to agree on the placement")
         self.fill(nodes[0], 2)
         oklog.until(lambda: all(n.metric("oklog_store_proved_copies") == 2 for n in nodes), "the replicas to be confirmed")
         return nodes
