@@ -453,8 +453,8 @@ class cutter {
     if (s.open) {
       // The rest of a long line can stay in the program's output buffer during a pause.
       const bool expects_rest = s.text->size() - s.marks.back().begin >= runtime_part_bytes_min;
-      const bool is_over =
-          at_file_end && (rules_.last || is_abandoned || (rules_.quiet && !expects_rest));
+      const bool has_timed_out = rules_.quiet && (!expects_rest || rules_.is_rotated);
+      const bool is_over = at_file_end && (rules_.last || is_abandoned || has_timed_out);
       if ((is_over && !must_wait) || (is_largest_read_ && is_first && s.marks.size() == 1)) {
         *s.text += '\n';
         out_.has_split_line = out_.has_split_line || expects_rest;

@@ -25,7 +25,8 @@ struct cut_rules {
   bool quiet = false;
   // If true, no more text is expected, so a line without a line feed also counts as complete.
   bool last = false;
-  bool has_more = false;  // True if the file continues after the text.
+  bool has_more = false;    // True if the file continues after the text.
+  bool is_rotated = false;  // True if the log continues in another file.
   // The start of the log's next file, which may contain the end of an unfinished line or record.
   // Set only together with `quiet` or `last`.
   std::string_view next = {};

@@ -401,6 +401,7 @@ class reader {
     rules.starts = order_.starts.get();
     rules.line_bytes_max = line_bytes_max;
     rules.has_more = full_;
+    rules.is_rotated = order_.next != nullptr;
     rules.skip = skip_;
     rules.formats = state_.log_formats;
     rules.formats[0].update(order_.formats);
