@@ -25,7 +25,8 @@ class Unreachable(ClusterCase):
         stamp = time.strftime("%FT%TZ", time.gmtime(time.time() - 3 * 3600))
         lines = "".join(f"{stamp} order of {user}\n" for user in ("alice", "bob", "carol"))
         urllib.request.urlopen(f"http://{self.first.api}/ingest/lines?time=line&ack=replicated", lines.encode()).close()
-        oklog.until(lambda: self.command("status")[0] == 0, "a healthy cluster")
+        # Until the stores have verified their replicas, the absence of one store makes every result partial.
+        oklog.until(lambda: all(n.metric("oklog_store_proved_copies") == 2 for n in nodes), "two verified replicas")
         self.frozen = nodes[2]
         self.frozen.process.send_signal(signal.SIGSTOP)
         self.addCleanup(self.frozen.process.send_signal, signal.SIGCONT)
