@@ -94,6 +94,15 @@ constexpr std::pair<const char*, std::uint64_t demanding_figures::*> demanding_c
     {"checked lone nodes that grew with an archive", &demanding_figures::grown_nodes},
     {"checked erasures that were not confirmed", &demanding_figures::unconfirmed_erasures}};
 
+using history::alerting_figures;
+
+constexpr std::pair<const char*, std::uint64_t alerting_figures::*> alerting_counters[] = {
+    {"histories with alert rules", &alerting_figures::histories},
+    {"checked firing notifications", &alerting_figures::firing},
+    {"checked resolutions", &alerting_figures::resolved},
+    {"notifications that were marked as partial", &alerting_figures::partial},
+    {"periods that rules reported as late or missed", &alerting_figures::reports}};
+
 // `expected`: the tests fail if one of them is zero.
 template <class Counters, class Figures>
 void print_figures(const Counters& all, const Figures& figures, bool expected) {
@@ -133,6 +142,8 @@ void totals::add(const totals& other) {
     sum.templates.*counter += other.sum.templates.*counter;
   for (const auto& [label, counter] : demanding_counters)
     sum.demanding.*counter += other.sum.demanding.*counter;
+  for (const auto& [label, counter] : alerting_counters)
+    sum.alerting.*counter += other.sum.alerting.*counter;
   for (const auto& [what, times] : other.sum.faults) sum.faults[what] += times;
 }
 
@@ -145,6 +156,7 @@ std::string totals::line() const {
   for (const auto& [what, counter] : erasing_counters) out << ' ' << sum.erasing.*counter;
   for (const auto& [what, counter] : template_counters) out << ' ' << sum.templates.*counter;
   for (const auto& [label, counter] : demanding_counters) out << ' ' << sum.demanding.*counter;
+  for (const auto& [label, counter] : alerting_counters) out << ' ' << sum.alerting.*counter;
   for (const history::fault f : history::all_faults) {
     const auto at = sum.faults.find(f);
     out << ' ' << (at == sum.faults.end() ? 0 : at->second);
@@ -166,6 +178,7 @@ bool totals::read(const std::string& line) {
   for (const auto& [what, counter] : erasing_counters) in >> sum.erasing.*counter;
   for (const auto& [what, counter] : template_counters) in >> sum.templates.*counter;
   for (const auto& [label, counter] : demanding_counters) in >> sum.demanding.*counter;
+  for (const auto& [label, counter] : alerting_counters) in >> sum.alerting.*counter;
   for (const history::fault f : history::all_faults) {
     std::uint64_t times = 0;
     in >> times;
@@ -219,6 +232,7 @@ void totals::print(double real) const {
   print_figures(erasing_counters, s.erasing, true);
   print_figures(template_counters, s.templates, true);
   print_figures(demanding_counters, s.demanding, false);
+  print_figures(alerting_counters, s.alerting, false);
   std::printf("  answers: %" PRIu64 " full, %" PRIu64 " degraded, %" PRIu64 " partial, %" PRIu64
               " none; streams %" PRIu64 "\n  disk errors that were reported: %" PRIu64
               "\n  faults:",

@@ -14,6 +14,7 @@
 #include "testing/history/load.h"
 #include "testing/history/long_streams.h"
 #include "testing/history/managers.h"
+#include "testing/history/on_call_team.h"
 #include "testing/history/questions.h"
 #include "testing/history/quiet.h"
 #include "testing/history/readers.h"
@@ -83,8 +84,10 @@ class history {
         senders_(world_.loop()),
         people_(world_.loop()),
         curious_(world_.loop()),
-        reading_(world_.loop()) {
+        reading_(world_.loop()),
+        alerting_(world_.loop()) {
     world_.print_logs(print_logs);
+    if (p.alerts) team_.emplace(world_, nodes_, late_, p, book_, tell());
     trouble_.on_declared_down = [this] {
       ++out_.demanding.brief_splits;
       reading_.spawn(readers_.query_in_burst());
@@ -96,10 +99,13 @@ class history {
     };
   }
   ~history() {
-    for (env::task_group* group : {&senders_, &people_, &curious_, &reading_}) group->stop();
+    for (env::task_group* group : {&senders_, &people_, &curious_, &reading_, &alerting_}) {
+      group->stop();
+    }
     trouble_.end();
     const auto ended = [this] {
-      return senders_.size() + people_.size() + curious_.size() + reading_.size() == 0;
+      return senders_.size() + people_.size() + curious_.size() + reading_.size() == 0 &&
+             alerting_.size() == 0;
     };
     world_.run_until(ended, 2min);
     (void)agents_.stop_all();
@@ -108,8 +114,10 @@ class history {
 
   outcome run() {
     begin();
+    if (well() && team_) set_up_alerts();
     if (well()) go_wrong();
     if (well()) calm_down();
+    if (well() && team_) check_alerts();
     if (well() && plan_.keeps) let_days_pass();
     if (well() && plan_.erases && !plan_.keeps && !plan_.closed) check_nothing_moves();
     if (well()) live_on();
@@ -151,6 +159,9 @@ class history {
   void fill_archive();
   void grow_lone_node();
   void check_cluster_id(const std::string& expected);
+  void run_to_end(env::awaitable<void> task, const std::string& name);
+  void set_up_alerts();
+  void check_alerts();
   void go_wrong();
   void wait_for_readers();
   void let_the_hour_end();
@@ -198,10 +209,12 @@ class history {
   status_judge status_;
   transfers transfers_;
   dropping_admin drops_;
+  std::optional<on_call_team> team_;
   env::task_group senders_;
   env::task_group people_;
   env::task_group curious_;  // those who only ask, where they have to stop early
   env::task_group reading_;  // The tasks of `readers_` and `streams_`.
+  env::task_group alerting_;
 };
 
 // Nobody sends before all know each other: a store that has never known another one consumes alone,
@@ -268,6 +281,27 @@ void history::check_cluster_id(const std::string& expected) {
     wrong("B11: the lone node had the cluster ID " + expected + ", but " + text_of(i) + " has \"" +
           objects_.cluster_of(i) + "\" after the cluster has grown");
   }
+}
+
+void history::run_to_end(env::awaitable<void> task, const std::string& name) {
+  env::task_group running(world_.loop());
+  running.spawn(std::move(task));
+  const auto ended = [&running] { return running.size() == 0; };
+  if (!run_until(ended, quiet_patience)) wrong(name + " did not finish");
+  running.stop();
+  world_.run_until(ended, 1min);
+}
+
+void history::set_up_alerts() {
+  people_.spawn(team_->serve());
+  run_to_end(team_->set_up(), "creating the alert rules");
+  alerting_.spawn(team_->work());
+}
+
+void history::check_alerts() {
+  run_to_end(team_->settle(), "ending the alerts");
+  alerting_.stop();
+  team_->check(out_.alerting);
 }
 
 void history::go_wrong() {
@@ -369,6 +403,7 @@ void history::calm_down() {
   operator_.heal();
   if (plan_.bucket_returns_last) set_bucket_away(true);
   transfers_.heal();
+  if (team_) team_->heal();
   drops_.heal();
   if (plan_.closed) curious_.stop();
   agents_.heal();

@@ -66,6 +66,15 @@ struct demanding_figures {
   std::uint64_t unconfirmed_erasures = 0;
 };
 
+// Counts what the alert rules of a history have done.
+struct alerting_figures {
+  std::uint64_t histories = 0;
+  std::uint64_t firing = 0;
+  std::uint64_t resolved = 0;
+  std::uint64_t partial = 0;  // Firing notifications that said that lines may be missing.
+  std::uint64_t reports = 0;  // Periods with lines that a rule reported as late or missed.
+};
+
 struct outcome {
   std::string failure;  // the first violation; empty: none
   duration failed_at{};
@@ -103,6 +112,7 @@ struct outcome {
   erasing_figures erasing;
   template_figures templates;
   demanding_figures demanding;
+  alerting_figures alerting;
   std::map<fault, std::uint64_t> faults;
 };
 

@@ -30,7 +30,6 @@ class late_lines {
   env::awaitable<void> send_services();
   void stop() { stopping_ = true; }
 
- private:
   struct late_block {
     std::vector<std::uint64_t> lines;
     std::uint64_t stream = 0;
@@ -40,10 +39,13 @@ class late_lines {
     std::string service;        // May be empty.
   };
   std::optional<std::size_t> some_ingester(prng& random) const;
+  // Sends the block once, and notes in the ledger whether it was acknowledged.
+  env::awaitable<void> deliver(std::size_t ingester, late_block block);
+
+ private:
   late_block draw_repeat(prng& random) const;
   late_block draw_block(prng& random);
   late_block draw_service_block(prng& random);
-  env::awaitable<void> deliver(std::size_t ingester, late_block block);
   result<batch> records_of(const late_block& b, std::size_t ingester, std::uint64_t ms);
   env::awaitable<result<>> send_block(std::size_t ingester, late_block b);
   std::uint64_t draw_age_ms(prng& random);

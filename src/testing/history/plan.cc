@@ -75,7 +75,7 @@ prng prng_for(std::uint64_t seed, std::uint64_t what) {
 }
 
 void draw_cluster(prng& random, plan& p, const plan_options& o) {
-  const bool small = p.keeps || p.erases || p.sites > 0 || p.demanding;
+  const bool small = p.keeps || p.erases || p.sites > 0 || p.demanding || p.alerts;
   const std::uint64_t drawn =
       small ? one_of(random, {3, 3, 3, 3, 4, 5}) : one_of(random, {3, 3, 3, 4, 5, 5, 6, 7, 9});
   const std::uint64_t fewest = p.sites > 0 ? p.sites + 2 + random.below(2) : 0;
@@ -164,7 +164,7 @@ constexpr std::uint64_t first_closed = 3'000'000;
 
 void draw_access(plan& p) {
   prng random = prng_for(p.seed, 9);
-  const bool is_slow = p.keeps || p.erases || p.demanding;
+  const bool is_slow = p.keeps || p.erases || p.demanding || p.alerts;
   p.closed = p.seed >= first_closed && random.chance(1, is_slow ? 8 : 2);
   // Standing queries ask so often that TLS takes most of a history's time.
   p.tls = p.closed && p.sites == 0 && !is_slow && random.chance(1, p.standing > 0 ? 8 : 2);
@@ -175,6 +175,10 @@ constexpr std::uint64_t first_damaging = 2'990'000;
 
 // From this seed on there are standing queries.
 constexpr std::uint64_t first_standing = 4'000'000;
+
+// From this seed up to `first_alerts + alert_seeds`, there are alert rules instead of outputs.
+constexpr std::uint64_t first_alerts = 4'500'000;
+constexpr std::uint64_t alert_seeds = 250'000;
 
 // From this one on agents are managed by documents, in place of standing queries.
 constexpr std::uint64_t first_managed = 5'000'000;
@@ -209,6 +213,13 @@ void draw_standing(plan& p) {
   prng random = prng_for(p.seed, 10);
   p.standing = static_cast<unsigned>(2 + random.below(2));
   p.calm = random.chance(1, 3);
+  p.alerts = p.seed >= first_alerts && p.seed < first_alerts + alert_seeds;
+  if (p.alerts) {
+    p.standing = 0;
+    p.records_per_second = 3;
+    p.faults.erase(fault::retention);  // Lines would expire within the rules' windows.
+    if (random.chance(2, 3)) p.faults.erase(fault::skew);  // Skew leaves few lines on time.
+  }
   if (!p.calm) return;
   std::erase_if(p.faults, [](fault f) {
     return std::find(std::begin(harmless), std::end(harmless), f) == std::end(harmless);
@@ -250,7 +261,7 @@ void draw_dropping(plan& p) {
 void draw_columns(plan& p) {
   p.templates = p.seed >= first_templates && p.seed < first_dropping;
   if (!p.services) p.settings.reads &= ~cluster::services_format;
-  if (p.keeps || p.demanding || (p.erases && !p.services && p.seed % 4 != 0)) return;
+  if (p.keeps || p.demanding || p.alerts || (p.erases && !p.services && p.seed % 4 != 0)) return;
   p.columns = p.seed >= first_columns;
   if (!p.columns) {
     p.settings.reads = cluster::labels_format;  // earlier seeds keep their histories
@@ -334,12 +345,12 @@ void add_restore(prng& random, plan& p) {
 }
 
 void draw_erasing(plan& p) {
-  if (!p.erases) {
+  if (!p.erases && !p.alerts) {
     // The nodes of earlier seeds stay without these, and exchange nothing about them.
     p.settings.reads &= ~(cluster::erasure_format | cluster::lists_format | cluster::cases_format |
                           cluster::closed_ranges_format);
-    return;
   }
+  if (!p.erases) return;
   prng random = prng_for(p.seed, 13);
   p.late = true;
   if (p.seed >= first_closing) p.settings.st.close_topics_from = 0;
@@ -436,6 +447,19 @@ void add_demanding_faults(plan& p) {
     add_event(p, {fault::brief_split, start, 30s, random.next(), random.next(), random.next()});
   }
   if (p.erases) add_isolated_erasure(random, p);
+}
+
+// Adds faults that last longer than a rule's window, so that other nodes take the rules over.
+void add_alert_faults(plan& p) {
+  if (!p.alerts) return;
+  prng random = prng_for(p.seed, 22);
+  for (const fault kind : {fault::partition, fault::pause, fault::outage, fault::crash}) {
+    const duration at = between(random, 1s, p.trouble - 20s);
+    const std::uint64_t node = random.below(p.roles.size());
+    const fault_event event{kind, at, between(random, 15s, 45s),
+                            node, 0,  1ULL << 60 | 1ULL << node};
+    if (random.chance(1, 3)) add_event(p, event);
+  }
 }
 
 void draw_events(plan& p) {
@@ -545,6 +569,7 @@ plan draw_plan(const plan_options& o) {
   draw_keeping(p);
   draw_erasing(p);
   add_demanding_faults(p);
+  add_alert_faults(p);
   draw_events(p);
   std::vector<fault_event> kept;
   for (std::size_t i = 0; i < p.events.size(); ++i) {
@@ -591,6 +616,7 @@ std::string describe(const plan& p) {
   if (p.fire) add_line(out, "in the end", "all nodes burn");
   add_line(out, "lines of days ago", p.late ? "some" : "none");
   add_line(out, "standing queries", std::to_string(p.standing) + (p.calm ? ", calm" : ""));
+  if (p.alerts) add_line(out, "alert rules", "are checked against an oracle");
   add_line(out, "flush after", format_duration(p.settings.in.log.flush_age));
   add_line(out, "leases", format_duration(p.settings.in.log.pending_timeout));
   add_line(out, "repair after", format_duration(p.settings.st.repair_after));

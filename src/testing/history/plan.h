@@ -65,6 +65,7 @@ struct plan {
   bool late = false;                // some lines are days older than their arrival
   unsigned standing = 0;            // queries that give all they find to a webhook
   bool calm = false;                // no fault may have them give anything twice
+  bool alerts = false;              // If true, alert rules are checked against an oracle.
   duration ask_every;               // on average
   std::vector<fault_event> events;  // ascending
   unsigned sites = 0;               // nodes are dealt to them in turn
