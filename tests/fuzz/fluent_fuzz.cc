@@ -6,6 +6,7 @@
 
 #include "oklog/intake/fluent.h"
 #include "oklog/intake/fluent_json.h"
+#include "oklog/intake/fluent_pieces.h"
 #include "oklog/intake/msgpack.h"
 
 using namespace oklog;
@@ -39,6 +40,15 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (!half || *half || !again || *again != *end) std::abort();
     const auto m = read_fluent(rest.substr(0, **end));
     if (m) decode_fluent(*m, {}, from, to);
+    if (m && m->is == fluent_message::mode::packed) {
+      const fluent_piece_limits limits{.bytes = 50, .entry_bytes = 100, .total_bytes = 1 << 20};
+      for (fluent_pieces pieces(*m, limits); !pieces.at_end();) {
+        delivery piece(terms);
+        piece.set_key(m->chunk);
+        pieces.decode_next({}, piece);
+        (void)piece.take_records();
+      }
+    }
     rest.remove_prefix(**end);
   }
   add_parts(from.parts.take_all(), to);

@@ -5,6 +5,7 @@
 #include "input/memory_sink.h"
 #include "input/packed.h"
 #include "oklog/base/json.h"
+#include "oklog/base/prng.h"
 #include "oklog/input/files.h"
 #include "testing/sim/world.h"
 
@@ -66,6 +67,11 @@ class machine {
   }
 
   sim::disk& disk() { return host_.disk(); }
+  bool has_logged(std::string_view text) {
+    return std::ranges::any_of(host_.log(), [text](const auto& line) {
+      return line.text.find(text) != std::string::npos;
+    });
+  }
   memory_sink& kept() { return kept_; }
   file_input& input() { return *input_; }
   strings read() const { return kept_.texts(); }
@@ -93,6 +99,28 @@ std::string container_line(bool docker, const std::string& stream, const std::st
   if (!docker) return time + " " + stream + (ends ? " F " : " P ") + text + "\n";
   const ordered_json line{{"log", ends ? text + "\n" : text}, {"stream", stream}, {"time", time}};
   return json_text(line) + "\n";
+}
+
+// Returns the parts into which a container runtime splits a line.
+strings container_parts(bool docker, const std::string& stream, const std::string& line) {
+  constexpr std::size_t part_bytes = 16'384;
+  strings parts;
+  for (std::size_t at = 0; at < line.size(); at += part_bytes) {
+    const bool ends = at + part_bytes >= line.size();
+    parts.push_back(container_line(docker, stream, line.substr(at, part_bytes), ends));
+  }
+  return parts;
+}
+
+// Describes lines briefly, so that a failed test does not print megabytes.
+strings outlines_of(const strings& lines) {
+  strings outlines;
+  for (const std::string& line : lines) {
+    outlines.push_back(line.substr(0, 12) + " " + std::to_string(line.size()) + " " +
+                       std::to_string(hash_of(line).hash));
+  }
+  std::ranges::sort(outlines);
+  return outlines;
 }
 
 const file_rule all_logs{{"/var/log/**/*.log*"}};
@@ -578,6 +606,76 @@ TEST_CASE("files: a long container line that is split by a rotation becomes one 
   }
 }
 
+TEST_CASE("files: a container's long lines stay whole through pauses, rotations and restarts",
+          "[input]") {
+  for (std::uint64_t seed = 1; seed <= 24; ++seed) {
+    CAPTURE(seed);
+    prng random(seed);
+    const bool docker = seed % 2 == 0;
+    strings wanted;
+    std::array<strings, 2> parts;  // The parts of each stream, in reverse order.
+    for (std::size_t n = 0; n < 8; ++n) {
+      constexpr std::array<std::size_t, 6> sizes{5, 50, 140'000, 300'000, 1'048'570, 2'000'000};
+      // JSON doubles the size of quotes.
+      wanted.push_back("line " + std::to_string(n) +
+                       std::string(sizes[random.below(sizes.size())], n % 3 == 0 ? '"' : 'x'));
+      const strings split =
+          container_parts(docker, n % 2 == 0 ? "stdout" : "stderr", wanted.back());
+      parts[n % 2].insert(parts[n % 2].begin(), split.rbegin(), split.rend());
+    }
+    file_rule rule{{"/srv/0.log"}};
+    rule.multiline = seed % 4 < 2 ? "auto" : "";
+    machine m({rule});
+    m.write("/srv/0.log", "");
+    m.start();
+    m.pass(1s);
+    const std::size_t rotation = 1 + random.below(parts[0].size() + parts[1].size());
+    for (std::size_t written = 1; !parts[0].empty() || !parts[1].empty(); ++written) {
+      const std::size_t chosen = random.below(2);
+      strings& stream = parts[parts[chosen].empty() ? 1 - chosen : chosen];
+      m.write("/srv/0.log", stream.back());
+      stream.pop_back();
+      if (written == rotation) {
+        m.pass(300ms);
+        REQUIRE(m.disk().rename("/srv/0.log", "/srv/0.log.20260101-000003"));
+        m.write("/srv/0.log", "");
+      }
+      // A rotated file waits only briefly for the rest of its last line.
+      if (random.chance(1, 40)) m.pass(written < rotation && random.chance(1, 2) ? 3000ms : 30ms);
+      if (random.chance(1, 150)) m.restart();
+    }
+    m.pass(10s);
+    CHECK(outlines_of(m.read()) == outlines_of(wanted));
+    CHECK_FALSE(m.has_logged("input_line_split"));
+  }
+}
+
+TEST_CASE("files: a long CRI line that the runtime has not split stays whole", "[input]") {
+  const strings lines{"before", std::string(std::size_t{1} << 20, 'x'), "later"};
+  machine m({{{"/srv/0.log"}}});
+  for (const std::string& line : lines)
+    m.write("/srv/0.log", container_line(false, "stdout", line, true));
+  m.start();
+  m.pass(5s);
+  CHECK(outlines_of(m.read()) == outlines_of(lines));
+}
+
+TEST_CASE("files: a container's line that is never finished is reported and blocks no other lines",
+          "[input]") {
+  machine m({{{"/srv/0.log"}}});
+  strings parts = container_parts(false, "stdout", std::string(20 * 16'384 + 1, 'x'));
+  parts.pop_back();
+  for (const std::string& part : parts) m.write("/srv/0.log", part);
+  m.start();
+  m.pass(3s);
+  CHECK(m.read().empty());
+  m.write("/srv/0.log", "2026-01-01T00:00:09.1Z stderr F later\n");
+  m.pass(3s);
+  CHECK(outlines_of(m.read()) ==
+        outlines_of({std::string(std::size_t{20} * 16'384, 'x'), "later"}));
+  CHECK(m.has_logged("input_line_split"));
+}
+
 TEST_CASE("files: a container's line or multi-line record stays intact across a rotation",
           "[input]") {
   const bool docker = GENERATE(false, true);
@@ -799,6 +897,18 @@ TEST_CASE("files: a file that does not contain text is skipped, and the status g
   REQUIRE(all.size() == 3);
   CHECK(all[0].error == "the file is compressed with xz, which oklog cannot read");
   CHECK(all[2].error == "the file does not contain text");
+}
+
+TEST_CASE("files: a compressed file is skipped if it does not contain text", "[input]") {
+  std::string framed;  // Docker's `local` driver puts each message between two copies of its size.
+  for (int i = 0; i < 50; ++i) framed.append("\0\0\0\x0c\n\x06stdout\x1a\x02hi\0\0\0\x0c", 20);
+  machine m({all_logs});
+  m.write("/var/log/a.log.1.gz", packed(framed));
+  m.write("/var/log/b.log.1.gz", packed("text\n"));
+  m.start();
+  m.pass(5s);
+  CHECK(m.read() == strings{"text"});
+  CHECK(m.has_logged("the file does not contain text"));
 }
 
 }  // namespace oklog::input

@@ -16,6 +16,24 @@ using file_texts = std::vector<std::string>;
 
 constexpr duration whole_day = 24h;
 
+// Sends one record with a given timestamp, as a pipe or a broker does.
+class one_record final : public input::input {
+ public:
+  one_record(oklog::input::origin from, wall_time time) : from_(std::move(from)), time_(time) {}
+  awaitable<result<>> run(oklog::input::sink& to) override {
+    const std::vector<oklog::input::piece> pieces{
+        {"old", 0, static_cast<std::uint64_t>(unix_ms(time_))}};
+    auto adding = to.add(to.open(from_), pieces, {});
+    CO_TRY(co_await std::move(adding));
+    co_return result<>{};
+  }
+  std::vector<oklog::input::source_status> status() const override { return {}; }
+
+ private:
+  oklog::input::origin from_;
+  wall_time time_;
+};
+
 // Node n0 keeps lines for a week, and n1 is only an ingester. An agent follows /logs/app.log.
 struct followed_log : whole_nodes {
   followed_log() : whole_nodes(2), machine(world.add_host("sender")), tasks(world.loop()) {
@@ -38,14 +56,17 @@ struct followed_log : whole_nodes {
   void follow(const std::string& content, const std::string& node = "n0") {
     REQUIRE(machine.disk().make_dirs("/logs"));
     REQUIRE(env::write_file(machine.disk(), "/logs", "app.log", content));
-    node::forward_config how;
-    how.host = "sender";
-    how.targets.push_back({node, 7652, env::lookup_kind::system});
     input::file_rule rule;
     rule.paths = {"/logs/app.log"};
     rule.topic = "app";
+    run_agent(std::make_unique<input::file_input>(machine.env(), std::vector{rule}), node);
+  }
+  void run_agent(std::unique_ptr<input::input> source, const std::string& node = "n0") {
+    node::forward_config how;
+    how.host = "sender";
+    how.targets.push_back({node, 7652, env::lookup_kind::system});
     std::vector<std::unique_ptr<input::input>> inputs;
-    inputs.push_back(std::make_unique<input::file_input>(machine.env(), std::vector{rule}));
+    inputs.push_back(std::move(source));
     agent = std::make_unique<node::forwarder>(machine.env(), how, std::move(inputs));
     tasks.spawn(live());
     world.run_for(40s);
@@ -192,6 +213,24 @@ TEST_CASE_METHOD(followed_log,
   CHECK(stored_texts() == file_texts{"old", "kept"});
   CHECK(age_of("old") <= (short_rule ? 12h : 84h));
   CHECK(agent_logged("older than the retention period", "gave 1 line a new timestamp"));
+}
+
+TEST_CASE_METHOD(followed_log,
+                 "old lines: a line from a pipe or a broker gets a new timestamp if it is too old "
+                 "for its own topic",
+                 "[node]") {
+  const bool is_shared = GENERATE(false, true);
+  const std::string topic = GENERATE("", "app", "gold");
+  CAPTURE(is_shared, topic);
+  put("/-/keep?topic=gold&disk=90d");
+  const input::origin from{topic, nullptr, false, is_shared ? "a partition" : ""};
+  // Two agents that read the same partition must choose the same timestamp.
+  for (int round = 0; round < (is_shared ? 2 : 1); ++round) {
+    run_agent(std::make_unique<one_record>(from, begun - 20 * whole_day));
+    REQUIRE(tasks.size() == 0);
+  }
+  REQUIRE(stored().size() == 1);
+  CHECK((age_of("old") > 1h) == (topic == "gold"));
 }
 
 }  // namespace
