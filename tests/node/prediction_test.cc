@@ -147,9 +147,14 @@ TEST_CASE("K52: plain `oklog forget` is suggested only if no lines can be lost",
   SECTION("the other replica is down too") {
     w.members[1].state = cluster::state::left;
     const auto notices = missing_member_notices(w);
-    REQUIRE(notices.size() == 2);
-    for (const api::notice& n : notices) CHECK(n.code == "member_needed");
-    CHECK(notices[1].values.at("command") == accept_loss);
+    std::vector<std::string> codes;
+    for (const api::notice& n : notices) codes.push_back(n.code);
+    // Older commands show only the first notice about each node.
+    REQUIRE(codes == std::vector<std::string>{"member_needed", "member_stopped", "member_needed",
+                                              "member_dead"});
+    CHECK(notices[2].values.at("command") == accept_loss);
+    CHECK(notices[3].values.at("covered_by") == "member_needed");
+    CHECK(notices[3].text == notices[2].text);
   }
 }
 

@@ -3,6 +3,7 @@
 
 #include "node/session_peer.h"
 #include "node/whole_nodes.h"
+#include "oklog/api/replica_api.h"
 
 namespace oklog::node_test::replicated_acks {
 namespace {
@@ -81,6 +82,45 @@ TEST_CASE("K50: a push that was written just before a store failed is stored onc
   nodes.world.run_for(20s);
   CHECK(nodes.post(0, "/ingest/lines", "needle\n") == 200);
   CHECK(nodes.metric(0, "oklog_ingest_writer_records_written_total") == "1");
+}
+
+TEST_CASE("K50: a store that takes minutes to copy is passed over if another store can replace it",
+          "[node]") {
+  whole_nodes nodes(3);
+  // The slow store must not be the one that merges the line, so it is unable to claim it.
+  nodes.config[2].ingest = false;
+  nodes.config[2].st.consume.delay = 1h;
+  start_cluster(nodes);
+  nodes.host(2).set_pool_delay(100s, 100s);
+  // Each hour is a partition of its own, so the slow store is in some of the write sets.
+  std::string lines;
+  for (int hours = 1; hours <= 12; ++hours) {
+    const std::string time = format_rfc3339(nodes.client_env().clock.now() - hours * 1h);
+    lines += R"({"time":")" + time + "\"}\n";
+  }
+  const duration began = nodes.world.elapsed();
+  while (nodes.post(0, "/ingest/lines", lines) != 200) REQUIRE(nodes.world.elapsed() - began < 30s);
+  CHECK(nodes.world.elapsed() - began < 30s);
+  CHECK((nodes.logged(0, "failed to replicate") || nodes.logged(1, "failed to replicate")));
+  nodes.host(2).set_pool_delay(0s, 1ms);
+}
+
+TEST_CASE("K50: a store stops fetching a segment within seconds if its source is silent",
+          "[node]") {
+  struct discarding_sink final : api::byte_sink {
+    awaitable<result<>> put(std::string /*bytes*/) override { co_return result<>{}; }
+  } sink;
+  whole_nodes nodes(1);
+  nodes.start_all();
+  api::replica_client client(nodes.client_env());
+  const auto fetch = [&] {
+    return nodes.world.run(client.fetch(nodes.host(0).ip() + ":7650", "absent", sink)).error().code;
+  };
+  REQUIRE(fetch() == errc::not_found);  // The client keeps this connection open.
+  nodes.world.net().block("client", "n0");
+  const duration began = nodes.world.elapsed();
+  CHECK(fetch() == errc::timeout);
+  CHECK(nodes.world.elapsed() - began < 6s);
 }
 
 }  // namespace oklog::node_test::replicated_acks

@@ -100,7 +100,8 @@ class SmallDisk(oklog.Case):
         sender.shutdown(socket.SHUT_WR)
 
         def problems():
-            return json.loads(oklog.run("status", "-json", "-store", n.api).stdout)["verdict"]["problems"]
+            verdict = json.loads(oklog.run("status", "-json", "-store", n.api).stdout)["verdict"]
+            return [text for text, c in zip(verdict["problems"], verdict["problem_codes"]) if "covered_by" not in c["values"]]
         oklog.until(lambda: "other files use" in str(problems()), "the cause")
         [problem] = problems()
         self.assertNotIn("oklog erase", problem)

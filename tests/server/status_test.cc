@@ -268,6 +268,17 @@ TEST_CASE("R11: a store may hold on to lines for some minutes without a warning"
   CHECK_THAT(status_of(c, 0)["attention"].dump(), Catch::Contains("no store has fetched lines"));
 }
 
+TEST_CASE("status: a notice also has the code that it had in 0.6.0", "[node]") {
+  std::vector<api::notice> notices{
+      {"a", "tls_handshake_failed"}, {"b", "single_store"}, {"c", "pattern_lines_late"}};
+  node::add_older_codes(notices);
+  REQUIRE(notices.size() == 5);
+  CHECK(notices[3].code == "stranger_rejected");
+  CHECK(notices[3].values.at("covered_by") == "tls_handshake_failed");
+  CHECK(notices[4].code == "alert_lines_late");
+  CHECK(notices[4].text == "c");
+}
+
 TEST_CASE("status: which stores are too few", "[node]") {
   using cluster::state;
   const auto of = [](std::vector<cluster::member> all) { return node::shortage_of(all); };

@@ -42,13 +42,21 @@ class Advice(ClusterCase):
         def match():
             verdict = self.verdict(node)
             problems[:] = [(c["code"], text) for c, text in zip(verdict["problem_codes"], verdict["problems"])
-                           if c["code"].startswith(among)]
+                           if c["code"].startswith(among) and "covered_by" not in c["values"]]
             return sorted(code for code, _ in problems) == sorted(codes)
         try:
             oklog.until(match, f"the problems {codes}")
         except AssertionError as error:
             raise AssertionError(f"{error}: {problems}") from None
         return [text for _, text in problems]
+
+    def check_older_code(self, node, code, fact, times=1):
+        """Checks that programs get a code from 0.6.0 too, and that the screen does not repeat the fact."""
+        self.assertIn(code, [c["code"] for c in json.loads(node.get("/-/status")[2])["attention_codes"]])
+        self.assertIn(code, [c["code"] for c in self.verdict(node)["problem_codes"]])
+        self.assertIn(f'oklog_status_warnings{{code="{code}"}} {times}'.encode(), node.get("/metrics")[2])
+        screen = " ".join(self.command(node, "status")[1].split())
+        self.assertEqual((screen.count(fact), screen.count(code)), (times, 0), screen)
 
     @staticmethod
     def command_in(text):
@@ -65,6 +73,7 @@ class Advice(ClusterCase):
         file.unlink()
         [problem] = self.wait_for_problems(first, "segments_deleted_replicated")
         self.assertIn("Other stores had replicas", problem)
+        self.check_older_code(first, "segments_deleted", "program has deleted")
         (store.parent / "oklog.json").rename(store / "oklog.json")
         self.wait_for_problems(first)
         self.assertEqual(file.read_bytes(), contents)
@@ -82,6 +91,7 @@ class Advice(ClusterCase):
         [problem] = self.wait_for_problems(first, "disk_full")
         self.assertIn("the disk is nearly full on n1, n2, n3,", problem)
         self.assertIn("-disk.reserve", problem)
+        self.assertIn("not_ready", [c["code"] for c in self.verdict(first)["problem_codes"]])
 
     def test_a_full_store_is_the_only_problem_although_it_keeps_lines_in_the_queues(self):
         first = self.member("n1", "-name", "n1").start()
@@ -140,6 +150,7 @@ class Advice(ClusterCase):
         for problem in self.wait_for_problems(first, "member_needed", "member_needed", among="member_"):
             self.assertIn("Restart it, because it may hold the only replica", problem)
             self.assertIn("-accept-loss", self.command_in(problem))
+        self.check_older_code(first, "member_stopped", "was stopped at", times=2)
         output = self.command(first, "forget", "n2")[1]
         self.assertIn("may hold the only replica", output)
         self.assertIn("-accept-loss", self.command_in(output))
@@ -151,6 +162,7 @@ class Advice(ClusterCase):
         self.assertEqual(self.command(first, "forget", "-accept-loss", "n2")[0], 0)
         [problem] = self.wait_for_problems(first, "stores_needed", among="stores_")
         self.assertIn("Add a store", problem)
+        self.check_older_code(first, "too_few_stores", "are staying in the ingesters' queues")
         self.assertNotIn("missing stores", self.command(first, "status")[1])
 
     def test_members_and_the_status_agree_on_disk_usage(self):

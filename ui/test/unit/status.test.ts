@@ -108,6 +108,12 @@ test("cluster: a token that cannot see warnings still sees the verdict's problem
   assert.deepEqual([s.level, s.alive, s.members, shown(s)], ["error", 1, 2, problems]);
 });
 
+test("cluster: a further code for a problem is not shown", () => {
+  const problem_codes = [{ code: "member_needed", values: {} }, { code: "member_dead", values: { covered_by: "member_needed" } }];
+  const merged = { ...verdict, state: "problem", problems: ["one fact", "another code"], problem_codes };
+  assert.deepEqual(shown(readStatus({ ...said("A"), verdict: merged })), ["one fact"]);
+});
+
 test("cluster: the verdict's merged problems and notes replace those of the nodes", () => {
   const nodes = ["A", "B"].map((name) => member(said(name, { attention: [`as ${name} sees it`], notes: [`noted by ${name}`] })));
   const codes = [{ code: "repairing", values: {} }];
