@@ -606,7 +606,6 @@ void process::impl::make_upkeep() {
   status_reporter::parts parts;
   parts.members = &members_;
   parts.links = &*links_;
-  parts.documents = documents_.get();
   parts.disk = &disk_;
   parts.denied = denied_;
   parts.tls = &tls_.files();

@@ -65,7 +65,6 @@ class status_reporter final : public api::status_service {
   struct parts {
     const membership* members = nullptr;
     const link_watch* links = nullptr;
-    const document_keeper* documents = nullptr;
     const disk_watch* disk = nullptr;
     const tls_files* tls = nullptr;
     const peer_clocks* clocks = nullptr;
