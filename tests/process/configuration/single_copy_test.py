@@ -34,7 +34,7 @@ class SingleCopy(ClusterCase):
         self.assertEqual(self.warnings(first, "keep", "audit", "-disk", "30d"), 0)
         second.kill()
         self.see([first], "alive", "dead")
-        rules = {"alerts": {name: {"q": "boom", "more-than": 0} for name in ("one", "two")}}
+        rules = {"alerts": [{"name": name, "q": "boom", "more-than": 0} for name in ("one", "two")]}
         for words in (("keep", "audit", "-disk", "60d"),
                       ("drop", "add", "health", "-q", "healthz", "-topic", "web", "-yes"),
                       ("drop", "remove", "health"),
@@ -46,7 +46,7 @@ class SingleCopy(ClusterCase):
                       ("config", "apply", self.write("rules.yaml", json.dumps(rules)), "-yes")):
             with self.subTest(words):
                 self.assertEqual(self.warnings(first, *words), 1)
-        self.assertEqual(self.warnings(first, "keep"), 0)
+        self.assertEqual(self.warnings(first, "config", "export"), 0)
 
     def test_a_stopped_store_counts_as_another_node(self):
         first, second = self.pair()

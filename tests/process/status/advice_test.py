@@ -150,7 +150,7 @@ class Advice(ClusterCase):
         for problem in self.wait_for_problems(first, "member_needed", "member_needed", among="member_"):
             self.assertIn("Restart it, because it may hold the only replica", problem)
             self.assertIn("-accept-loss", self.command_in(problem))
-        self.check_older_code(first, "member_stopped", "was stopped at", times=2)
+        self.check_older_code(first, "member_stopped", "Restart it", times=2)
         output = self.command(first, "forget", "n2")[1]
         self.assertIn("may hold the only replica", output)
         self.assertIn("-accept-loss", self.command_in(output))
