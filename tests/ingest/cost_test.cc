@@ -18,11 +18,11 @@ class counting final : public env::filesystem {
     return of_.open_read(path);
   }
   result<std::unique_ptr<env::file>> create(const std::string& path) override {
-    ++calls["create"];
+    ++calls[is_note(path) ? "create note" : "create"];
     return of_.create(path);
   }
   result<std::unique_ptr<env::file>> open_append(const std::string& path) override {
-    ++calls["open_append"];
+    ++calls[is_note(path) ? "open note" : "open_append"];
     return of_.open_append(path);
   }
   result<> rename(const std::string& from, const std::string& to) override {
@@ -53,6 +53,9 @@ class counting final : public env::filesystem {
   std::map<std::string, int> calls;
 
  private:
+  // The notes of synced_counts.h are never synced.
+  static bool is_note(const std::string& path) { return path.starts_with("/data/segments/"); }
+
   env::filesystem& of_;
 };
 

@@ -9,8 +9,8 @@ using namespace std::chrono_literals;
 
 const std::string roster_path = "data/store/roster.json";
 
-bool warns(whole_nodes& c, std::size_t node, const std::string& code) {
-  return nlohmann::json::parse(c.get(node, "/-/status"))["attention"].dump().find(code) !=
+bool warns(whole_nodes& c, std::size_t node, const std::string& text) {
+  return nlohmann::json::parse(c.get(node, "/-/status"))["attention"].dump().find(text) !=
          std::string::npos;
 }
 
@@ -35,12 +35,16 @@ TEST_CASE("damaged state: a roster is a problem until another store has replaced
     if (start > 0) REQUIRE(c.stop(0) == 0);
     REQUIRE(c.start(0));
     c.world.run_for(2min);
-    CHECK(warns(c, 0, "roster_damaged"));
-    CHECK_THAT(c.get(0, query_target("format=json&summary&q=x")), Catch::Contains("partial"));
+    CHECK(warns(c, 0, "roster.json was damaged"));
+    CHECK_THAT(
+        c.get(0,
+              "/store/"
+              "query?format=json&summary&q=x&from=2026-01-01T00:00:00Z&to=2026-01-02T00:00:00Z"),
+        Catch::Contains("partial"));
   }
   REQUIRE(c.start(1));
   c.world.run_for(30s);
-  CHECK_FALSE(warns(c, 0, "roster_damaged"));
+  CHECK_FALSE(warns(c, 0, "roster.json was damaged"));
   CHECK(saved_roster(c, 0).counted().size() == 2);
   for (const std::size_t node : {0U, 1U}) {
     CHECK(saved_roster(c, node).floors().discarded.highest() == 0);
@@ -79,7 +83,7 @@ TEST_CASE("damaged state: a new node does not count as a replacement for the doc
   REQUIRE(c.start(1));
   REQUIRE(c.all_see(2));
   c.world.run_for(1min);
-  CHECK(warns(c, 0, "documents_damaged"));
+  CHECK(warns(c, 0, "documents.json was damaged"));
 }
 
 }  // namespace

@@ -16,7 +16,7 @@ def command(node, verb, *args):
 
 
 def problems(node):
-    return [notice["code"] for notice in json.loads(node.get("/-/status")[2])["attention"]]
+    return " ".join(json.loads(node.get("/-/status")[2])["attention"])
 
 
 def losses(node):
@@ -58,12 +58,12 @@ class DamagedFiles(oklog.Case):
         second.stop()
         replace(store / "documents.json", b"OutOfMemory", b"OutOfMemosy")
         second.start()
-        oklog.until(lambda: "documents_damaged" not in problems(second), "the replacement")
+        oklog.until(lambda: "documents.json was damaged" not in problems(second), "the replacement")
         for node in (first, second):
             self.assertIn(b"OutOfMemory", command(node, "alert", "list").stdout)
         first.stop()
         second.stop()
-        self.assertNotIn("documents_damaged", problems(second.start()))
+        self.assertNotIn("documents.json was damaged", problems(second.start()))
 
     def test_damaged_documents_are_a_problem_until_they_are_copied_from_a_backup(self):
         node, store = self.with_rules()
@@ -83,7 +83,7 @@ class DamagedFiles(oklog.Case):
         node, store = self.with_rules()
         node.stop()
         replace(store / "roster.json", b'"floor":0', b'"floor":1')
-        self.assertIn("roster_damaged", problems(node.start()))
+        self.assertIn("roster.json was damaged", problems(node.start()))
         (store / "roster.json.damaged").unlink()
         self.assert_healthy(node)
 
@@ -104,7 +104,7 @@ class DamagedFiles(oklog.Case):
         node, store = self.with_rules()
         node.stop()
         # Version 0.7.0 ignores the checksum, and leaves it out when it rewrites a file.
-        files = [store / name for name in ("documents.json", "roster.json", "keep.json", "cluster.json")]
+        files = [store / name for name in ("documents.json", "roster.json", "keep.json")]
         for path in files:
             text, found = CHECKSUM.subn(b"{", path.read_bytes())
             self.assertEqual(found, 1, path)

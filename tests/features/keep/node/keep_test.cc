@@ -314,7 +314,7 @@ TEST_CASE("keep: without its documents, a node expires lines only by the rules i
     REQUIRE(c.start(0));
     REQUIRE(c.set(0, "topic=other&disk=" + std::to_string(10 + start) + "d").status == 200);
     c.world.run_for(5min);
-    CHECK_THAT(c.warnings(0), Catch::Contains("documents_damaged"));
+    CHECK_THAT(c.warnings(0), Catch::Contains("documents.json was damaged"));
     CHECK(c.says(0, "no lines expire on this node") == rules_lost);
     CHECK(c.has_hour(0, 30));
     CHECK(c.has_hour(0, 29) == rules_lost);
