@@ -16,7 +16,7 @@ simulated_rule make_rule(prng& random, const std::string& name, rule_kind kind, 
   model = {.name = name, .kind = kind, .limit = limit};
   rule.document = std::move(condition);
   rule.document["question"] = "q=rule-" + name;
-  rule.document["notify"] = {"http://pager/first/" + name, "http://pager/second/" + name};
+  rule.document["notify"] = json::array({"http://pager/first", "http://pager/second"});
   rule.change = random.chance(1, 2) ? rule_change::none : rule_change(1 + random.below(5));
   if (kind == rule_kind::new_patterns) return rule;
   model.over_ms = 1000 * static_cast<std::int64_t>(6 + random.below(10));

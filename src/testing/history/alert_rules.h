@@ -13,7 +13,7 @@ namespace oklog::history {
 
 enum class rule_change { none, mute, pause, replace, remove, remove_receiver };
 
-inline constexpr std::string_view alert_list_text = "apple\npear\n";
+inline constexpr std::string_view alert_list_text = "oklog list 1 words\napple\npear\n";
 
 struct simulated_rule {
   rule_history history;

@@ -36,9 +36,11 @@ pager::pager(sim::world& world, fleet& nodes, const plan& p, recorder record)
       random_(p.seed ^ 0x70616765),
       host_(world.add_host("pager")),
       metrics_(registry_) {
-  routes_.add(http::route(
-      http::method::post, "/*", http::scope::open,
-      [this](const http::request& r, http::responder& out) { return receive(r, out); }));
+  for (const char* const path : {"/first", "/second"}) {
+    routes_.add(http::route(
+        http::method::post, path, http::scope::open,
+        [this](const http::request& r, http::responder& out) { return receive(r, out); }));
+  }
 }
 
 env::awaitable<void> pager::serve() {
@@ -59,7 +61,7 @@ env::awaitable<result<>> pager::receive(const http::request& r, http::responder&
   if (mood < 4) co_return fail(errc::unavailable, "not now");
   const json body = parse_json(r.body);
   notification sent = read_notification(body);
-  sent.receiver = r.path.substr(1, r.path.find('/', 1) - 1);
+  sent.receiver = r.path.substr(1);
   sent.received = world_.elapsed();
   sent.was_answered = mood != 4;
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
