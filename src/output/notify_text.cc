@@ -59,16 +59,14 @@ std::string why_firing(const notice& n) {
     return "too many alerts are firing, or the rule is tracking too many values. Additional alerts "
            "are not reported";
   }
-  if (n.of_shapes) {
-    const std::string counted =
-        std::to_string(n.count) + (n.count == 1 ? " new pattern" : " new patterns");
-    const bool cut = n.count > n.lines.size();
-    return counted + (cut ? ", of which " + std::to_string(n.lines.size()) + " are shown" : "");
-  }
   std::string text = n.condition;
-  if (n.count > 0)
+  if (n.of_shapes) {
+    text = std::to_string(n.count) + (n.count == 1 ? " new pattern" : " new patterns");
+    const bool cut = n.count > n.lines.size();
+    if (cut) text += ", of which " + std::to_string(n.lines.size()) + " are shown";
+  } else if (n.count > 0)
     text.insert(0, std::to_string(n.count) + (n.count == 1 ? " line, " : " lines, "));
-  if (!n.missing.empty()) text += ". Lines may be missing: " + join_with(n.missing, "; ");
+  if (!n.missing.empty()) text += ". This result may be partial: " + join_with(n.missing, "; ");
   return text;
 }
 

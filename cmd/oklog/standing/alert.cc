@@ -576,6 +576,28 @@ std::string shown_late_lines(const standing::alert_rule& rule, const api::standi
                     head);
 }
 
+// Describes the periods in which the rule was not running or could not read all lines.
+std::string shown_interruptions(const api::standing_status& s) {
+  const auto period_text = [](const api::rule_period& period) {
+    return "between " + format_whole_seconds(period.from) + " and " +
+           format_whole_seconds(period.to);
+  };
+  std::string text;
+  if (s.interrupted) {
+    text =
+        wrapped("The rule may have been interrupted " + period_text(*s.interrupted) +
+                    ". It has caught up, but cannot tell whether very old lines arrived meanwhile.",
+                "gap        ");
+  }
+  if (!s.missed) return text;
+  const std::string head = "missed     ";
+  text += wrapped("The rule may have missed an incident " + period_text(*s.missed) +
+                      ". To find the lines of that period, add the rule's query to this command:",
+                  head);
+  return text.append(head.size(), ' ') + "oklog query -from " +
+         format_whole_seconds(s.missed->from) + " -to " + format_whole_seconds(s.missed->to) + "\n";
+}
+
 env::awaitable<int> show_alert(http::client by, std::string node, std::string name, bool as_json) {
   const document::title title{"alert", name};
   const auto is = co_await api::read_document(by, node, title);
@@ -590,7 +612,7 @@ env::awaitable<int> show_alert(http::client by, std::string node, std::string na
     for (const std::string& one : alert_notes(by.environment(), *rule, *s))
       text.append(11, ' ').append(one) += '\n';
     text += shown_alerts(*s, by.environment().clock.now());
-    text += shown_late_lines(*rule, *s);
+    text += shown_late_lines(*rule, *s) + shown_interruptions(*s);
     if (!s->error.empty()) text += "trouble    " + printable(s->error) + "\n";
   }
   (void)write_out(as_json ? rule_json(*is, s) : text);
@@ -636,17 +658,8 @@ env::awaitable<int> remove_alert(http::client by, std::string node, std::string 
   const bool fires = s != nullptr && state_text(*s).starts_with("firing");
   const auto gone = co_await api::delete_document(by, node, title, is->is.at);
   if (!gone) co_return say_why(gone.error());
-  if (!fires || s->shapes_known) co_return exit_done;
-  const auto rule = standing::parse_alert(is->is.text);
-  const auto has_incidents = [&](const auto& to) { return standing::keeps_incidents(*rule, to); };
-  if (rule && std::ranges::any_of(rule->notify, has_incidents)) {
-    co_return say_alert(
-        "the removed alert was firing. Its incidents will be resolved, but no chat or e-mail "
-        "notification will be sent",
-        exit_done);
-  }
-  co_return say_alert("the removed alert was firing, and no \"resolved\" notification will be sent",
-                      exit_done);
+  if (!fires || s->shapes_known || s->to.empty()) co_return exit_done;
+  co_return say_alert("the removed alert was firing, so its receivers get a resolution", exit_done);
 }
 
 env::awaitable<int> act(http::client by, std::string node, std::string what, std::string name,

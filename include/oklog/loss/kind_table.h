@@ -176,6 +176,10 @@ inline constexpr auto kind_table = std::to_array<kind>({
      "the alert {subject} ignored {lines} that arrived too late for its time window",
      "To count such lines, increase its -over or -delay. `oklog alert show {subject}` shows how "
      "late they were"},
+    {"alert_period_missed", skipped, origin::node,
+     "the alert {subject} may have missed an incident between {from} and {to}, because it was not "
+     "running or could not read all lines",
+     "`oklog alert show {subject}` prints a command that finds the lines of that period"},
     {"pattern_lines_late", skipped, origin::node,
      "the alert {subject} ignored {lines} that arrived more than an hour late",
      "To check these lines for new patterns, run the command that `oklog alert show {subject}` "

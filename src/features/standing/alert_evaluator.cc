@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "features/standing/announcement_log.h"
 #include "features/standing/sample_text.h"
 #include "oklog/base/utf8.h"
 #include "oklog/query/grouping.h"
@@ -13,10 +14,11 @@ constexpr std::size_t kept_lines_bytes_max = std::size_t{16} * 1024 * 1024;
 constexpr std::int64_t sweep_least = 10'000;
 // A resolved alert is kept for this many extra milliseconds, because the nodes' clocks differ.
 constexpr std::int64_t over_kept = 600'000;
-// Undelivered notifications for a resolved alert are dropped after this many milliseconds.
-constexpr std::int64_t untold_kept = 86'400'000;
 constexpr std::int64_t pending_noted_every = 30'000;
 constexpr std::int64_t seen_noted_every = 3'600'000;
+// A condition that holds for less than this may begin and end between two evaluations.
+constexpr std::int64_t unfired_ms_min = 1000;
+constexpr std::int64_t unfired_kept_ms = 3'600'000;
 // Rules with a higher threshold skip note_hourly(), and save match IDs only after they are erased.
 constexpr std::uint64_t hourly_ids_max = 16;
 // Ingesters accept timestamps up to this far in the future, so a later one indicates a wrong clock.
@@ -70,6 +72,7 @@ void alert_evaluator::set_hours(working_hours hours) {
 }
 
 void alert_evaluator::load_state(const alert_state& before) {
+  const std::set<std::string> unsaved = changed_recent_;
   for (const auto& [about, record] : before.alerts) {
     live_alert& a = alerts_[about];
     if (about.starts_with('=') && a.is.fires()) --values_firing_;
@@ -83,7 +86,7 @@ void alert_evaluator::load_state(const alert_state& before) {
   for (const auto& [value, ids] : before.recent) {
     for (const ulid& id : ids) note_recent(value, id);
   }
-  changed_recent_.clear();
+  changed_recent_ = unsaved;
   forget_future();
   const auto judging = alerts_.find(key_unjudged);
   if (judging == alerts_.end() || judging->second.is.held.empty()) return;
@@ -341,7 +344,7 @@ bool alert_evaluator::is_over(const live_alert& a, std::int64_t now) const {
   const alert_record& r = a.is;
   if (r.fires() || !r.held.empty()) return false;
   if (r.turn > 0 && r.resolved + terms_.over_ms + delay_ + over_kept > now) return false;
-  if (r.resolved + untold_kept < now) return true;
+  if (r.resolved + undelivered_resolution_kept_ms < now) return true;
   return std::all_of(targets_.begin(), targets_.end(), [&r](const std::string& target) {
     const auto at = r.told.find(target);
     return at == r.told.end() || at->second >= r.turn;
@@ -406,6 +409,9 @@ void alert_evaluator::take_verdict(const calc_verdict& verdict, std::int64_t at,
       continue;
     }
     alert_record& r = alerts_[about].is;
+    // While an alert waits for its "for", any partial window could have kept the condition true.
+    const bool is_waiting = !r.fires() && !r.held.empty() && r.held.last().end > evaluated_to_;
+    if (!is_waiting || !verdict.gaps.empty()) r.missing = verdict.gaps;
     hold(r);
     r.count = breach.lines;
     r.amount = breach.amount;
@@ -483,6 +489,7 @@ void alert_evaluator::review(const alert_key& about, live_alert& a, const measur
     resolve(about, a, now, hours_ended ? reason_hours_ended : "");
     return;
   }
+  if (about.starts_with('=')) note_unfired(a.is, by, period);
   if (!ever || last.end <= by.at) return;
   if (last.end <= period.begin && !rule_.of_calc()) return;
   if (by.lasting > 0 && std::min(last.end, by.upto) - last.begin < by.lasting) {
@@ -491,6 +498,18 @@ void alert_evaluator::review(const alert_key& about, live_alert& a, const measur
     suspected_silent_.insert(about.substr(1));
   } else {
     fire(about, a, now);
+  }
+}
+
+// A rule that was interrupted may find that its condition was true and has become false again.
+void alert_evaluator::note_unfired(const alert_record& r, const measure& by,
+                                   const hours_stretch& period) {
+  if (rule_.of_calc()) return;
+  for (const time_range_ms& range : r.held.all()) {
+    const bool was_due = range.end - range.begin >= by.lasting + unfired_ms_min;
+    if (!was_due || range.end > by.at || range.end <= std::max(r.resolved, period.begin)) continue;
+    unfired_.add(range);
+    unfired_.forget_before(by.at - unfired_kept_ms);
   }
 }
 
@@ -635,6 +654,11 @@ void alert_evaluator::mark_notified(const pending_notice& news) {
     a->second.is.notified[targets_.at(news.target)] = std::max({notices_at_, last_pass_, sent_at_});
   }
   changed_.insert(news.about);
+}
+
+const alert_record* alert_evaluator::find_record(const alert_key& about) const {
+  const auto found = alerts_.find(about);
+  return found == alerts_.end() ? nullptr : &found->second.is;
 }
 
 std::vector<alert_key> alert_evaluator::firing() const {

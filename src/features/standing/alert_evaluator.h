@@ -89,14 +89,17 @@ class alert_evaluator final : public alert_source {
   bool confirm(const std::map<std::string, std::uint64_t>& counts, std::int64_t now,
                const std::vector<std::string>& unreachable = {});
 
+  // Returns the periods in which an alert should have fired, but which were over when the evaluator
+  // learned of them.
+  time_range_set take_unfired() { return std::exchange(unfired_, {}); }
+
   void hide(const erased_ptr& list) override;
 
   std::vector<pending_notice> pending_notices() const override;
   void mark_notified(const pending_notice& news) override;
   // Updates the count and the sample lines of a firing "more than" alert, before it is sent.
   void count_again(const alert_key& about, std::int64_t now) override;
-  // REQUIRES: `about` comes from pending_notices(), firing() or lately().
-  const alert_record& record(const alert_key& about) const override { return alerts_.at(about).is; }
+  const alert_record* find_record(const alert_key& about) const override;
   std::vector<alert_key> firing() const override;
   // Returns the alerts that are firing or were resolved in the last few minutes.
   std::vector<alert_key> lately() const;
@@ -143,6 +146,7 @@ class alert_evaluator final : public alert_source {
   void forget_old(std::int64_t now);
   void find_silence(std::int64_t now);
   void review(const alert_key& about, live_alert& a, const measure& by, std::int64_t now);
+  void note_unfired(const alert_record& r, const measure& by, const hours_stretch& period);
   void review_all(std::int64_t now);
   void review_unjudged(std::int64_t now, const std::vector<std::string>& missing);
   void review_excess(std::int64_t now);
@@ -177,6 +181,7 @@ class alert_evaluator final : public alert_source {
   std::map<std::string, std::vector<ulid>, std::less<>> recent_;
   std::set<std::string> changed_recent_;
   std::set<std::string> suspected_silent_;
+  time_range_set unfired_;
   std::set<alert_key> changed_;
   std::set<std::pair<alert_key, std::int64_t>> used_starts_;
   std::set<std::string> newly_seen_;

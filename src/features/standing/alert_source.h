@@ -3,6 +3,8 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "features/standing/alert_rule.h"
@@ -17,6 +19,8 @@ struct pending_notice {
   std::uint64_t turn = 0;
   bool fires = false;
   bool reminder = false;
+  // This is set to resolve an alert that the current record of `about` does not describe.
+  std::optional<std::int64_t> earlier_since = {};
 };
 
 class alert_source {
@@ -26,7 +30,11 @@ class alert_source {
   // Returns true if the alerts end only because their rule was replaced (replaced_alerts.h).
   virtual bool is_replaced() const { return false; }
 
-  // Loads the state that this or another node saved. Call it before anything else.
+  // Explains why the alerts end although their condition may still hold. This is usually empty.
+  virtual std::string end_reason() const { return {}; }
+
+  // Merges state that this or another node saved. Call it before anything else, and again whenever
+  // state from another node arrives.
   virtual void load_state(const alert_state& before) = 0;
   // Returns the state that has changed since the last call and must be saved.
   virtual alert_state take_changes() = 0;
@@ -41,7 +49,9 @@ class alert_source {
   // Updates the record of a firing alert just before its notification is sent.
   virtual void count_again(const alert_key& about, std::int64_t now) = 0;
   // REQUIRES: `about` comes from pending_notices() or firing().
-  virtual const alert_record& record(const alert_key& about) const = 0;
+  const alert_record& record(const alert_key& about) const { return *find_record(about); }
+  // Returns null if the source has no record of the alert.
+  virtual const alert_record* find_record(const alert_key& about) const = 0;
   virtual std::vector<alert_key> firing() const = 0;
 };
 

@@ -3,12 +3,15 @@
 #include <algorithm>
 #include <iterator>
 #include <tuple>
+#include <utility>
 
 #include "oklog/base/hash.h"
 #include "oklog/base/json_fields.h"
 
 namespace oklog::standing {
 namespace {
+
+constexpr std::size_t listed_matches_max = 32;
 
 // Encodes a time range as [begin, end], and a set of ranges as a list of such pairs.
 struct time_range_codec {
@@ -70,9 +73,29 @@ constexpr json_struct late_total_json([](auto& f, auto& t) {
   f("from", t.oldest_ms);
   f("to", t.newest_ms);
 });
+constexpr json_struct announcement_json([](auto& f, auto& a) {
+  f("about", a.about);
+  f("since", a.since);
+  f("target", a.target);
+  f.optional("stage", a.stage);
+});
+constexpr json_struct saved_progress_json([](auto& f, auto& p) {
+  f("started", p.started_ms);
+  f("complete", p.complete_ms);
+  f.optional("listed_after", p.listed_after_ms);
+  f.optional("matches", p.matches);
+});
+constexpr json_struct missed_period_json([](auto& f, auto& m) {
+  f("found", m.found_ms);
+  f("from", m.from_ms);
+  f("to", m.to_ms);
+});
 constexpr json_struct alert_state_json([](auto& f, auto& s) {
   f.optional("alerts", s.alerts, alert_record_json);
+  f.optional("announced", s.announced, announcement_json);
   f.optional("late", s.late, late_total_json);
+  f.optional("missed", s.missed, missed_period_json);
+  f.optional("progress", s.progress, saved_progress_json);
   f.optional("recent", s.recent);
   f.optional("seen", s.seen, time_range_codec());
   f.optional("shape_messages", s.shape_messages, alert_record_json);
@@ -129,6 +152,28 @@ std::string target_key(const std::string& address) {
   return std::to_string(xxh3_64(address));
 }
 
+void saved_progress::add_match(const ulid& id) {
+  const auto at = std::ranges::lower_bound(matches, id);
+  if (std::cmp_less_equal(id.ms(), listed_after_ms) || (at != matches.end() && *at == id)) return;
+  matches.insert(at, id);
+  if (matches.size() <= listed_matches_max) return;
+  forget_matches_to(static_cast<std::int64_t>(matches.front().ms()));
+}
+
+void saved_progress::forget_matches_to(std::int64_t ms) {
+  listed_after_ms = std::max(listed_after_ms, ms);
+  std::erase_if(matches,
+                [this](const ulid& id) { return std::cmp_less_equal(id.ms(), listed_after_ms); });
+}
+
+void saved_progress::merge(const saved_progress& other) {
+  if (other.started_ms == 0) return;
+  started_ms = started_ms == 0 ? other.started_ms : std::min(started_ms, other.started_ms);
+  complete_ms = std::max(complete_ms, other.complete_ms);
+  forget_matches_to(other.listed_after_ms);
+  for (const ulid& id : other.matches) add_match(id);
+}
+
 void alert_state::merge(const alert_state& other) {
   for (const auto& [about, record] : other.alerts) {
     const auto [at, fresh] = alerts.emplace(about, record);
@@ -151,6 +196,12 @@ void alert_state::merge(const alert_state& other) {
     recent[value] = std::move(both);
   }
   late.merge(other.late);
+  for (const auto& [key, one] : other.announced) {
+    std::uint64_t& stage = announced.emplace(key, one).first->second.stage;
+    stage = std::max(stage, one.stage);
+  }
+  progress.merge(other.progress);
+  missed.merge(other.missed);
 }
 
 bool alert_state::drop_erased(const erased_records& list) {

@@ -89,6 +89,48 @@ struct late_total {
   friend auto operator<=>(const late_total&, const late_total&) = default;
 };
 
+// Records that a job is about to send a firing notification, before it does so (rule A2). Each such
+// record has a unique key, so a resolution closes only the records that its sender knew.
+struct announcement {
+  // An announcement is `superseded` once a newer one for the same alert and receiver exists.
+  static constexpr std::uint64_t open = 0, superseded = 1, resolved = 2;
+
+  alert_key about;
+  std::int64_t since = 0;  // Together with `about`, this determines the notification's ID.
+  std::string target;      // The receiver's key in alert_record::told.
+  std::uint64_t stage = open;
+  friend bool operator==(const announcement&, const announcement&) = default;
+};
+using announcement_map = std::map<std::string, announcement, std::less<>>;
+
+// Describes how far a rule has got, so that the next job can find what it has missed (rule A1).
+struct saved_progress {
+  std::int64_t started_ms = 0;   // When the rule first ran. Nothing earlier is ever reported.
+  std::int64_t complete_ms = 0;  // The last time at which the rule had read all lines.
+  // `matches` has the ID of every match after `listed_after_ms` that the rule has dealt with.
+  std::int64_t listed_after_ms = 0;
+  std::vector<ulid> matches = {};  // These are in ascending order.
+
+  // Only the newest matches stay listed.
+  void add_match(const ulid& id);
+  void forget_matches_to(std::int64_t ms);
+  void merge(const saved_progress& other);
+  friend bool operator==(const saved_progress&, const saved_progress&) = default;
+};
+
+// Covers the recent periods in which a rule may have missed an incident.
+struct missed_period {
+  std::int64_t found_ms = 0;  // When the last of these periods was found.
+  std::int64_t from_ms = 0;
+  std::int64_t to_ms = 0;
+
+  // Keeps the more recent report.
+  void merge(const missed_period& other) {
+    if (*this < other) *this = other;
+  }
+  friend auto operator<=>(const missed_period&, const missed_period&) = default;
+};
+
 struct alert_state {
   std::map<alert_key, alert_record, std::less<>> alerts;
   // When each value was first and last seen, in ms. Only rules with "by" use this, if they
@@ -102,6 +144,9 @@ struct alert_state {
   // still count after their records are erased (rule E16).
   std::map<std::string, std::vector<ulid>, std::less<>> recent = {};
   late_total late = {};
+  announcement_map announced = {};
+  saved_progress progress = {};
+  missed_period missed = {};
 
   void merge(const alert_state& other);
   // Removes sample lines and patterns that come from erased records. Returns true if it found any.

@@ -74,14 +74,34 @@ void note_group_sizes(const json& rows, std::uint64_t min_lines, calc_verdict& v
   verdict.values_left_out = verdict.values_left_out && verdict.omits_large_groups;
 }
 
-result<std::string> missing_in_calc(const json& answer) {
+result<> note_gaps(const json& answer, calc_verdict& verdict) {
   TRY_LET(const answer_summary summary, parse_summary(json_text(member_in(answer, "coverage"))));
-  if (summary.covered.state != coverage_state::partial) return std::string();
-  const std::vector<std::string> who = gap_sentences(summary.covered.missing);
-  return "some nodes did not respond" + (who.empty() ? "" : ": " + who.front());
+  if (summary.covered.state != coverage_state::partial) {
+    verdict.gaps = gap_summary(summary.covered.unreachable_ingesters());
+    return {};
+  }
+  verdict.gaps = gap_summary(summary.covered.missing);
+  verdict.missing = "some nodes did not respond";
+  if (!verdict.gaps.empty()) verdict.missing += ": " + verdict.gaps.front();
+  if (verdict.gaps.empty()) verdict.gaps = {verdict.missing};
+  return {};
 }
 
 }  // namespace
+
+std::vector<std::string> gap_summary(const coverage_gaps& gaps) {
+  constexpr std::size_t gaps_named_max = 5;
+  std::vector<std::string> sentences;
+  std::set<std::string> nodes;  // A node that is down has one gap for each of its roles.
+  for (const coverage_gap& gap : gaps) {
+    if (gap.node.empty() || nodes.insert(gap.node).second) sentences.push_back(gap.text);
+  }
+  if (sentences.size() <= gaps_named_max) return sentences;
+  const std::size_t others = sentences.size() - gaps_named_max;
+  sentences.resize(gaps_named_max);
+  sentences.push_back("and " + std::to_string(others) + " more");
+  return sentences;
+}
 
 std::string calc_limit::condition() const {
   return parsed_function(*this).condition;
@@ -124,7 +144,7 @@ result<calc_verdict> judge_calc(const calc_limit& limit, std::string_view answer
   const bool in_seconds = text_in(list_in(j, "functions").front(), "unit") == "seconds";
   const field_measure::parsed bound = bound_of(limit);
   calc_verdict verdict;
-  TRY_LET(verdict.missing, missing_in_calc(j));
+  TRY(note_gaps(j, verdict));
   verdict.lacks_fields = count_in(j, "total") > 0;
   const bool is_share = limit.is_share();
   bool beyond = false;

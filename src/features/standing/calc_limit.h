@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "oklog/base/result.h"
+#include "oklog/query/coverage_gap.h"
 
 namespace oklog::standing {
 
@@ -30,6 +31,9 @@ struct calc_limit {
 // Returns an `invalid` error that begins with the name of the wrong key.
 result<> check_limit(const calc_limit& limit);
 
+// Returns the sentences of the first few gaps, for a notification or a rule's status.
+std::vector<std::string> gap_summary(const coverage_gaps& gaps);
+
 struct calc_breach {
   std::string value;   // The "by" value, or empty if the rule has no "by".
   std::string amount;  // The result formatted for display, such as 4210, 1.5s or "6% (3 of 50)".
@@ -41,6 +45,7 @@ struct calc_verdict {
   bool values_left_out = false;  // True if omitted values may also break the limit.
   bool lacks_fields = false;     // True if lines match, but none has the required fields.
   std::string missing;           // The reason why the result is partial. Usually empty.
+  std::vector<std::string> gaps;  // The reasons why the result may lack lines, even if not partial.
   // The remaining members are set only if the limit has `min_lines`.
   std::map<std::string, std::uint64_t> group_lines;  // The number of lines for each listed value.
   bool too_few_lines = false;                        // True if no group has enough lines.

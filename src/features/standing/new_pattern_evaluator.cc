@@ -277,6 +277,7 @@ void new_pattern_evaluator::report(std::int64_t now) {
   message.turn = message.fired = 1;
   message.since = now;
   message.count = patterns.size();
+  message.missing = gaps_;
   for (std::size_t i = 0; i < std::min(patterns.size(), shapes_in_message_max); ++i) {
     message.lines.push_back(excerpt(patterns[i].text, reported_shape_bytes_max));
     message.line_ids.push_back(patterns[i].line);
@@ -335,6 +336,11 @@ void new_pattern_evaluator::mark_notified(const pending_notice& news) {
   if (message == messages_.end()) return;
   message->second.told[targets_.at(news.target)] = news.turn;
   changed_messages_.insert(news.about);
+}
+
+const alert_record* new_pattern_evaluator::find_record(const alert_key& about) const {
+  const auto found = messages_.find(about);
+  return found == messages_.end() ? nullptr : &found->second;
 }
 
 std::vector<alert_key> new_pattern_evaluator::firing() const {

@@ -62,6 +62,8 @@ class new_pattern_evaluator final : public alert_source {
   // Records that there are no gaps before `at`. start_reading() returns no later time (rule K45).
   void note_complete(std::int64_t at);
   std::int64_t read_to() const { return memory_.read_to; }
+  // Sets the reasons why stored lines may be missing, in which case a known pattern can look new.
+  void set_gaps(std::vector<std::string> gaps) { gaps_ = std::move(gaps); }
   // Creates a message if one is due.
   void pass_time(std::int64_t now);
 
@@ -79,7 +81,7 @@ class new_pattern_evaluator final : public alert_source {
   std::vector<pending_notice> pending_notices() const override;
   void mark_notified(const pending_notice& news) override;
   void count_again(const alert_key& /*about*/, std::int64_t /*now*/) override {}
-  const alert_record& record(const alert_key& about) const override { return messages_.at(about); }
+  const alert_record* find_record(const alert_key& about) const override;
   std::vector<alert_key> firing() const override;  // Sorted from oldest to newest.
 
  private:
@@ -113,6 +115,7 @@ class new_pattern_evaluator final : public alert_source {
   std::set<alert_key> changed_messages_;
   // These messages expired during a mute. They are saved as delivered, so that no node sends them.
   std::map<alert_key, alert_record, std::less<>> skipped_;
+  std::vector<std::string> gaps_;
   bool times_changed_ = false;
   bool has_unreported_ = false;
   bool needs_sweep_ = false;

@@ -33,7 +33,7 @@ std::string own_line_pattern(const std::string& name) {
   return R"((?-i)^((\w{3} +\d+ [\d:]{8}|[\dT:.+Z-]+) \S+ oklog\[\d+\]: )?)"
          R"(ts=[\dT:.-]+Z level=(info|warning|error) msg="()" +
          messages + ")" + escape_regex(name) +
-         R"(( (version=|step=|store=|err=|ignored |gave up )[^\n]*)?$)";
+         R"(( (version=|step=|store=|err=|ignored |gave up |may have missed )[^\n]*)?$)";
 }
 
 }  // namespace

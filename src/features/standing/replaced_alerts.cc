@@ -60,10 +60,10 @@ std::vector<replaced_rule> replaced_rules_in(const std::vector<document::edition
     if (!rule) continue;
     std::erase_if(rule->notify, [&](const std::string& address) {
       const bool is_lost = served.emplace(e.born, address).second;
-      return !ends && !(is_lost && keeps_incidents(*rule, address));
+      return !ends && !is_lost;
     });
     if (i > 0 && (ends || !rule->notify.empty())) {
-      all.push_back({std::move(*rule), e.born, replaced_ms, !ends});
+      all.push_back({std::move(*rule), e.born, replaced_ms, !ends, history[i - 1].deleted});
     }
   }
   return all;
@@ -72,6 +72,16 @@ std::vector<replaced_rule> replaced_rules_in(const std::vector<document::edition
 replaced_alerts::replaced_alerts(replaced_rule old) : old_(std::move(old)) {
   targets_.reserve(old_.rule.notify.size());
   for (const std::string& address : old_.rule.notify) targets_.push_back(target_key(address));
+}
+
+std::string replaced_alerts::end_reason() const {
+  if (!old_.incidents_only) return "";
+  return old_.is_removed ? "the rule was removed" : "the rule no longer notifies this receiver";
+}
+
+const alert_record* replaced_alerts::find_record(const alert_key& about) const {
+  const auto found = state_.alerts.find(about);
+  return found == state_.alerts.end() ? nullptr : &found->second;
 }
 
 void replaced_alerts::load_state(const alert_state& before) {

@@ -1,7 +1,7 @@
 // Handles an alert rule that is replaced by a rule with a different meaning. The new rule starts
 // without state, because the old state may contain lines and values from other topics (rule K40).
-// The old rule's receivers are notified that its alerts are resolved. If a rule or a receiver is
-// removed, only receivers that keep incidents open are notified. This code does no I/O.
+// The old rule's receivers are notified that its alerts are resolved, and so are the receivers of a
+// removed rule and those that were removed from a rule (rule A2). This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -30,6 +30,7 @@ struct replaced_rule {
   // If true, `rule` lists only the receivers whose incidents must be resolved. The alerts
   // themselves are not marked as resolved, because the current rule may still use their state.
   bool incidents_only = false;
+  bool is_removed = false;  // True if the whole rule was removed, and not only these receivers.
 };
 
 // Returns the rules in a document's history (newest first) that were replaced at or after
@@ -45,6 +46,8 @@ class replaced_alerts final : public alert_source {
 
   const alert_rule& rule() const override { return old_.rule; }
   bool is_replaced() const override { return !old_.incidents_only; }
+  std::string end_reason() const override;
+  std::int64_t replaced_ms() const { return old_.replaced_ms; }
   void load_state(const alert_state& before) override;
   alert_state take_changes() override;
   alert_state everything() const override { return state_; }
@@ -52,9 +55,7 @@ class replaced_alerts final : public alert_source {
   std::vector<pending_notice> pending_notices() const override;
   void mark_notified(const pending_notice& news) override;
   void count_again(const alert_key& /*about*/, std::int64_t /*now*/) override {}
-  const alert_record& record(const alert_key& about) const override {
-    return state_.alerts.at(about);
-  }
+  const alert_record* find_record(const alert_key& about) const override;
   std::vector<alert_key> firing() const override { return {}; }
 
  private:

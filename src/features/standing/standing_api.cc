@@ -40,6 +40,11 @@ constexpr json_struct late_status_json([](auto& f, auto& l) {
   f("arrived", l.arrived);
 });
 
+constexpr json_struct rule_period_json([](auto& f, auto& p) {
+  f("from", p.from);
+  f("to", p.to);
+});
+
 constexpr json_struct standing_status_json([](auto& f, auto& s) {
   f("kind", s.kind);
   f("name", s.name);
@@ -62,6 +67,8 @@ constexpr json_struct standing_status_json([](auto& f, auto& s) {
   f.optional("mutes", s.mutes, standing::alert_mute_json);
   f.optional("late", s.late, late_status_json);
   f.optional("late_unchecked", s.late_unchecked);
+  f.optional("missed", s.missed, rule_period_json);
+  f.optional("interrupted", s.interrupted, rule_period_json);
   f.optional("hours_begin", s.hours_begin);
   f.optional("too_few_lines", s.too_few_lines);
 });

@@ -20,7 +20,10 @@
 // "alerts" covers the last hour's new patterns. It has their "count" and the latest 20 "shapes".
 //
 // If matches arrived too late for a rule, it has "late":{"lines":N,"age_s":N,"from":RFC 3339,
-// "to":RFC 3339,"arrived":RFC 3339}. With "late_unchecked":true, there may have been more.
+// "to":RFC 3339,"arrived":RFC 3339}. With "late_unchecked":true, there may have been more. A rule
+// has "missed":{"from":RFC 3339,"to":RFC 3339} if it may have missed an incident in that period,
+// and "interrupted", with the same keys, if it has recently been unable to read all lines for a
+// while.
 //
 // A paused alert has "paused_by", and "paused_until" if it resumes automatically. A muted alert has
 // "mutes", as in its document. The response has "controls":true if the node supports these keys.
@@ -74,6 +77,11 @@ struct late_status {
   wall_time arrived;  // When the last of them arrived.
 };
 
+struct rule_period {
+  wall_time from;
+  wall_time to;
+};
+
 struct standing_status {
   std::string kind;
   std::string name;
@@ -96,6 +104,8 @@ struct standing_status {
   std::vector<standing::alert_mute> mutes = {};
   std::optional<late_status> late = {};
   bool late_unchecked = false;  // True if some late lines of the last day were not examined.
+  std::optional<rule_period> missed = {};
+  std::optional<rule_period> interrupted = {};
   std::optional<wall_time> hours_begin = {};
   bool too_few_lines = false;
 };

@@ -1,19 +1,15 @@
 #include "features/standing/node/alert_feed.h"
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
 #include <map>
-#include <set>
 #include <string>
 
 #include "features/standing/alert_rule.h"
+#include "features/standing/node/window_counts.h"
 #include "features/standing/sample_text.h"
-#include "oklog/api/call.h"
 #include "oklog/api/saved_question.h"
 #include "oklog/base/backoff.h"
-#include "oklog/base/json_fields.h"
-#include "oklog/base/percent.h"
 #include "oklog/base/ulid.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
@@ -26,108 +22,11 @@
 namespace oklog::node {
 namespace {
 
-struct window_counts {
-  std::map<std::string, std::uint64_t> lines;  // Keyed by the "by" value, or by "" without one.
-  bool all_values = true;                      // False if `lines` has only the commonest values.
-  coverage covered;
-};
-
-constexpr std::uint64_t counts_answer_max = std::uint64_t{16} << 20;
-constexpr std::size_t values_listed = 1000;
-constexpr std::size_t asked_one_by_one = 20;
-
-std::string url_of_count(const std::string& node, const standing::alert_rule& rule, bool by_field,
-                         std::int64_t from, std::int64_t to) {
-  const auto ms = [](std::int64_t t) {
-    return static_cast<std::uint64_t>(std::max<std::int64_t>(0, t));
-  };
-  std::string url = node + (by_field ? "/store/fields?limit=" + std::to_string(values_listed) +
-                                           "&name=" + percent_encode(rule.by)
-                                     : "/store/histogram?buckets=1");
-  url += "&from=" + format(ulid::lowest(ms(from))) + "&to=" + format(ulid::highest(ms(to)));
-  return rule.question.empty() ? url : url + "&" + rule.question;
-}
-
-result<window_counts> read_counts(const std::string& body, bool by_field) {
-  const error unreadable = fail(errc::corruption, "the node returned an invalid line count");
-  const json answer = parse_json(body);
-  const json& end = member_in(answer, by_field ? "coverage" : "answer");
-  if (end.is_null()) return unreadable;
-  TRY_LET(const answer_summary summary, parse_summary(json_text(end)));
-  window_counts counts;
-  counts.covered = summary.covered;
-  if (!by_field) {
-    if (!plain_value::read(member_in(answer, "total"), counts.lines[""])) return unreadable;
-    return counts;
-  }
-  if (!answer.contains("values")) return unreadable;
-  for (const json& one : member_in(answer, "values")) {
-    std::string value;
-    const bool valid = plain_value::read(member_in(one, "value"), value) &&
-                       plain_value::read(member_in(one, "lines"), counts.lines[value]);
-    if (!valid) return unreadable;
-  }
-  counts.all_values = count_in(answer, "others") == 0;
-  return counts;
-}
-
-constexpr std::array<api::refusal_rule, 4> count_refusals{
-    {{429, errc::busy}, {500, errc::busy}, {503, errc::busy}, {504, errc::busy}}};
-
-env::awaitable<result<window_counts>> ask_count(const feed_setup& with, std::string url,
-                                                bool by_field, std::int64_t span_ms) {
-  const auto body = co_await ask_in_turn(with, std::move(url), std::chrono::milliseconds(span_ms));
-  if (!body) co_return with_context("counting the lines", body.error());
-  co_return read_counts(*body, by_field);
-}
-
-// Counts the rule's matches across the cluster in [from, to], given in Unix milliseconds. Errors:
-// unavailable, timeout, busy, invalid, corruption, cancelled.
-env::awaitable<result<window_counts>> count_window(const feed_setup& with,
-                                                   const standing::alert_rule& rule,
-                                                   std::int64_t from, std::int64_t to) {
-  const bool by_field = !rule.by.empty();
-  std::string url = url_of_count(with.node, with.ignored.excluded_from(rule), by_field, from, to);
-  co_return co_await ask_count(with, std::move(url), by_field, to - from);
-}
-
-// Counts the matches for each of `values`, including values that have no lines. If there are very
-// many values, some are left out of the result.
-env::awaitable<result<window_counts>> count_values(const feed_setup& with,
-                                                   const standing::alert_rule& rule,
-                                                   std::set<std::string> values, std::int64_t from,
-                                                   std::int64_t to) {
-  auto all = co_await count_window(with, rule, from, to);
-  if (!all) co_return all.error();
-  window_counts wanted;
-  wanted.covered = all->covered;
-  std::size_t asked = 0;
-  for (const std::string& value : values) {
-    const auto at = all->lines.find(value);
-    if (at != all->lines.end() || all->all_values) {
-      wanted.lines[value] = at == all->lines.end() ? 0 : at->second;
-      continue;
-    }
-    if (++asked > asked_one_by_one) break;
-    std::string url = url_of_count(with.node, with.ignored.excluded_from(rule), false, from, to);
-    for (const std::string& condition : standing::value_conditions(rule.by, value)) {
-      url += "&where=" + percent_encode(condition);
-    }
-    auto one = co_await ask_count(with, url, false, to - from);
-    if (!one) co_return one.error();
-    wanted.lines[value] = one->lines[""];
-    wanted.covered.add(one->covered);
-  }
-  co_return wanted;
-}
-
 constexpr duration evaluate_every = std::chrono::milliseconds(500);
 constexpr duration ask_after = std::chrono::seconds(5);
 constexpr duration follow_least = std::chrono::seconds(1);
 constexpr duration follow_most = std::chrono::seconds(15);
-// A stream is considered broken after this much silence, because it sends a heartbeat every 5 s.
-constexpr duration silent_most = std::chrono::seconds(12);
-constexpr std::size_t missing_named = 5;
+constexpr duration lasting_gaps_checked_every = std::chrono::minutes(1);
 constexpr std::size_t values_of_line_max = 64;
 
 std::int64_t ms_of(duration d) {
@@ -219,28 +118,7 @@ found_matches read_entries(const batch& records, const entry_list& list, const g
   return found;
 }
 
-std::vector<std::string> some_of(const coverage_gaps& sentences) {
-  std::vector<std::string> few(
-      sentences.begin(),
-      sentences.begin() + static_cast<std::ptrdiff_t>(std::min(missing_named, sentences.size())));
-  if (sentences.size() > few.size()) {
-    few.push_back("and " + std::to_string(sentences.size() - few.size()) + " more");
-  }
-  return few;
-}
-
 }  // namespace
-
-env::awaitable<result<std::string>> ask_in_turn(const feed_setup& with, std::string url,
-                                                duration span) {
-  turn mine(with.lines.turns_for(span));
-  CO_TRY(co_await mine.wait());
-  const api::call_terms terms{.bytes_max = counts_answer_max,
-                              .rules = count_refusals,
-                              .other_4xx = errc::invalid,
-                              .unknown_route = errc::invalid};
-  co_return co_await api::call(with.client, api::get_request(std::move(url)), terms);
-}
 
 alert_feed::alert_feed(env::environment env, feed_setup with, standing::alert_evaluator& evaluator,
                        api::list_service* lists)
@@ -328,6 +206,7 @@ env::awaitable<void> alert_feed::follow() {
     if (cancelled) co_return;
     const bool heard = live_;
     live_ = false;
+    with_.progress.note_interrupted();
     if (again_) {
       again_ = false;
       continue;
@@ -371,12 +250,14 @@ env::awaitable<result<>> alert_feed::hear(const rule_chunk& piece) {
   heard_at_ = env_.clock.boot();
   with_.sight.note(piece);
   with_.late.add(piece.too_old);
+  with_.progress.note_tally(piece.too_old.newest_ms);
   const bool stored = !live_ || piece.retried;
   if (piece.records) co_await take(*piece.records, stored);
   if (piece.past_given && piece.said) {
     past_given_ = true;
     live_ = true;
     note_coverage(piece.said->covered);
+    note_progress(piece);
   }
   if (again_) co_return fail(errc::closed, "the stream has missed lines");
   co_return result<>{};
@@ -401,6 +282,11 @@ env::awaitable<void> alert_feed::take(const batch& records, bool stored) {
   } else {
     read();
   }
+  records.for_each([&](const record_view& r) {
+    if (with_.ignored.contains(r.text)) return;
+    const bool is_too_old = static_cast<std::int64_t>(r.id.ms()) + over_ + delay_ <= at;
+    stored&& is_too_old ? with_.progress.note_old_match(r.id) : with_.progress.note_match(r.id);
+  });
   api::late_tally late;
   const ulid* last_late = nullptr;  // A line with several values has several consecutive matches.
   for (const found_match& m : found.all) {
@@ -418,8 +304,30 @@ env::awaitable<void> alert_feed::take(const batch& records, bool stored) {
 
 void alert_feed::note_coverage(const coverage& covered) {
   const bool partial = covered.state == coverage_state::partial;
-  missing_ = partial ? some_of(covered.missing) : std::vector<std::string>();
+  missing_ = partial ? standing::gap_summary(covered.missing) : std::vector<std::string>();
   trouble_ = missing_.empty() ? "" : "some nodes did not respond: " + missing_.front();
+}
+
+void alert_feed::note_progress(const rule_chunk& piece) {
+  const coverage& covered = piece.said->covered;
+  const bool had_gaps = !stream_gaps_.empty();
+  stream_gaps_ = covered.may_lack_lines() ? covered.missing : coverage_gaps();
+  if (!had_gaps || !piece.unfollowed.empty()) {
+    check_gaps_at_ = env_.clock.boot() + lasting_gaps_checked_every;
+  }
+  if (stream_gaps_.empty() || stream_gaps_ == harmless_gaps_) {
+    if (!with_.steps.any()) with_.progress.note_complete(stream_silence_max);
+  } else {
+    with_.progress.note_interrupted();
+  }
+}
+
+// A stream keeps reporting some gaps for as long as it is open, although new lines are complete.
+env::awaitable<void> alert_feed::check_lasting_gaps() {
+  check_gaps_at_ = env_.clock.boot() + lasting_gaps_checked_every;
+  const coverage_gaps gaps = stream_gaps_;
+  const auto counted = co_await count_total(with_, evaluator_.rule(), now(), now());
+  if (counted && !counted->covered.may_lack_lines()) harmless_gaps_ = gaps;
 }
 
 // Checks whether all nodes have supplied the window's lines, by running a count query. The stream's
@@ -430,7 +338,7 @@ env::awaitable<void> alert_feed::ask_whether_complete(std::int64_t at) {
   if (!counted) {
     missing_ = {counted.error().what};
   } else if (counted->covered.state == coverage_state::partial) {
-    missing_ = some_of(counted->covered.missing);
+    missing_ = standing::gap_summary(counted->covered.missing);
   } else {
     complete_to_ = std::max(complete_to_, at);
     missing_.clear();
@@ -447,16 +355,19 @@ env::awaitable<void> alert_feed::evaluate() {
   if (evaluator_.rule().of_silence()) co_await find_complete();
   if (with_.steps.any() || (!past_given_ && !evaluator_.rule().of_silence())) co_return;
   evaluator_.pass_time(now(), complete_to_, missing_);
+  with_.progress.note_unfired(evaluator_.take_unfired());
   if (!evaluator_.suspected_silent().empty() && env_.clock.boot() >= ask_at_)
     co_await confirm_silence();
   with_.changed.notify();
+  const bool has_gaps = live_ && !stream_gaps_.empty() && stream_gaps_ != harmless_gaps_;
+  if (has_gaps && env_.clock.boot() >= check_gaps_at_) co_await check_lasting_gaps();
 }
 
 // Advances `complete_to_`. A node that comes back is given `delay` to deliver its backlog.
 env::awaitable<void> alert_feed::find_complete() {
   const boot_time at = env_.clock.boot();
   const std::int64_t due = now() - delay_;
-  const bool heard = live_ && at - heard_at_ < silent_most;
+  const bool heard = live_ && at - heard_at_ < stream_silence_max;
   if (!heard || !missing_.empty()) whole_since_.reset();
   if (heard && missing_.empty()) {
     if (!whole_since_) whole_since_ = at;
@@ -471,12 +382,13 @@ env::awaitable<void> alert_feed::confirm_silence() {
   const auto counted = co_await count_values(with_, evaluator_.rule(),
                                              evaluator_.suspected_silent(), at - over_ + 1, at);
   if (!counted || counted->covered.state == coverage_state::partial) {
-    missing_ = counted ? some_of(counted->covered.missing)
+    missing_ = counted ? standing::gap_summary(counted->covered.missing)
                        : std::vector<std::string>{counted.error().what};
     ask_at_ = env_.clock.boot() + ask_after;
     co_return;
   }
-  const std::vector<std::string> unreachable = some_of(counted->covered.unreachable_ingesters());
+  const std::vector<std::string> unreachable =
+      standing::gap_summary(counted->covered.unreachable_ingesters());
   if (evaluator_.confirm(counted->lines, now(), unreachable)) co_return;
   // The stream missed some lines, so read the whole window again.
   again_ = true;

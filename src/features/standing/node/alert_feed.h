@@ -16,10 +16,6 @@
 
 namespace oklog::node {
 
-// Waits for a query slot suited to a time range of length `span`, then returns the response body.
-env::awaitable<result<std::string>> ask_in_turn(const feed_setup& with, std::string url,
-                                                duration span);
-
 api::alert_status status_of_alert(const standing::alert_evaluator& evaluator,
                                   const standing::alert_key& about, std::int64_t now);
 
@@ -43,6 +39,8 @@ class alert_feed final : public alert_input {
   env::awaitable<result<>> hear(const rule_chunk& piece);
   env::awaitable<void> take(const batch& records, bool stored);
   void note_coverage(const coverage& covered);
+  void note_progress(const rule_chunk& piece);
+  env::awaitable<void> check_lasting_gaps();
   env::awaitable<void> evaluate();
   env::awaitable<void> find_complete();
   env::awaitable<void> ask_whether_complete(std::int64_t at);
@@ -67,6 +65,9 @@ class alert_feed final : public alert_input {
   std::optional<boot_time> whole_since_;  // Since when all nodes have been responding.
   boot_time ask_at_{};
   std::vector<std::string> missing_;
+  coverage_gaps stream_gaps_;
+  coverage_gaps harmless_gaps_;  // The stream had these gaps when a query was complete.
+  boot_time check_gaps_at_{};
   std::string trouble_;
   std::uint64_t matches_ = 0;
   std::uint64_t without_field_ = 0;

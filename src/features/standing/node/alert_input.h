@@ -2,6 +2,7 @@
 #pragma once
 
 #include "features/standing/node/late_record.h"
+#include "features/standing/node/rule_progress.h"
 #include "features/standing/node/rule_sight.h"
 #include "features/standing/own_lines.h"
 #include "features/standing/standing_api.h"
@@ -21,6 +22,7 @@ struct feed_setup {
   const env::clock_steps& steps;
   standing::own_lines& ignored;
   late_record& late;
+  rule_progress& progress;
   std::string name;  // The name of the rule.
 };
 

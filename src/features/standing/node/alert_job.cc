@@ -20,6 +20,7 @@ namespace {
 
 constexpr duration save_retry_after = std::chrono::seconds(2);
 constexpr duration read_retry_after = std::chrono::seconds(5);
+constexpr duration others_state_read_every = std::chrono::seconds(5);
 constexpr duration show_every = std::chrono::seconds(5);
 // The journal is compacted once its new entries exceed this size and the size of the whole state.
 constexpr std::size_t loose_pieces_min = std::size_t{256} * 1024;
@@ -68,6 +69,7 @@ class alert_job final : public standing_job {
         erasures_(how.erasures),
         lists_(how.lists),
         gap_end_(how.gap_end()),
+        pause_end_(how.pause_end(who_.name)),
         journal_(journal),
         gauges_(gauges),
         evaluator_(make_evaluator(std::move(rule))),
@@ -76,6 +78,8 @@ class alert_job final : public standing_job {
         steps_(env.clock, job_clock_step_min),
         own_lines_(who_.name),
         late_(env, who_.name, evaluator_.rule()),
+        progress_(env, who_.name, evaluator_.rule()),
+        announced_(evaluator_, env.random.next()),
         replaced_(find_replaced(env, how, who_, changed_)) {}
   ~alert_job() override { clear_gauges(); }
 
@@ -91,11 +95,14 @@ class alert_job final : public standing_job {
  private:
   standing::alert_source& make_evaluator(standing::alert_rule rule);
   env::awaitable<void> wait_for_replaced();
-  std::unique_ptr<alert_input> make_feed();
+  std::unique_ptr<alert_input> make_feed(const feed_setup& with);
   env::awaitable<void> judge();
   env::awaitable<void> show_regularly();
   env::awaitable<bool> load_hours();
   env::awaitable<bool> load_state();
+  void merge_state(const std::vector<std::string>& pieces);
+  env::awaitable<void> merge_others_state();
+  const standing::working_hours& hours() const;
   void hide_erased();
   env::awaitable<void> obey_erasures();
   void open_senders();
@@ -114,6 +121,7 @@ class alert_job final : public standing_job {
   erasure_source* const erasures_;
   api::list_service* lists_;
   const std::int64_t gap_end_;
+  const std::int64_t pause_end_;
   state_journal& journal_;
   alert_gauges gauges_;
   std::optional<standing::alert_evaluator> counts_;
@@ -124,6 +132,8 @@ class alert_job final : public standing_job {
   env::clock_steps steps_;
   standing::own_lines own_lines_;
   late_record late_;
+  rule_progress progress_;
+  standing::announcement_log announced_;
   duration step_before_{};  // The clock jump that ended the previous job.
   std::unique_ptr<alert_input> feed_;
   std::vector<std::unique_ptr<alert_sender>> senders_;
@@ -171,9 +181,11 @@ env::awaitable<void> alert_job::send_after_replaced(alert_sender& sender) {
   co_await sender.run();
 }
 
-std::unique_ptr<alert_input> alert_job::make_feed() {
-  const feed_setup with{lines_, client_,    own_api_, changed_, sight_,
-                        steps_, own_lines_, late_,    who_.name};
+const standing::working_hours& alert_job::hours() const {
+  return shapes_ ? shapes_->hours() : counts_.value().hours();
+}
+
+std::unique_ptr<alert_input> alert_job::make_feed(const feed_setup& with) {
   if (shapes_) return std::make_unique<new_pattern_feed>(env_, with, *shapes_);
   if (evaluator_.rule().of_calc()) return std::make_unique<calc_feed>(env_, with, counts_.value());
   return std::make_unique<alert_feed>(env_, with, counts_.value(), lists_);
@@ -204,7 +216,11 @@ env::awaitable<void> alert_job::judge() {
   if (!remembered) co_return;
   if (counts_ && step_before_ != duration::zero()) counts_->follow_clock_step(step_before_);
   if (erasures_ != nullptr) hide_erased();
-  feed_ = make_feed();
+  announced_.close_resolved_by_older_version();
+  progress_.start(std::max(gap_end_, pause_end_), step_before_);
+  const feed_setup with{lines_, client_,    own_api_, changed_,  sight_,
+                        steps_, own_lines_, late_,    progress_, who_.name};
+  feed_ = make_feed(with);
   co_await feed_->prepare();
   open_senders();
   env::task_group feeding(env_.loop);
@@ -213,6 +229,9 @@ env::awaitable<void> alert_job::judge() {
   if (erasures_ != nullptr) feeding.spawn(obey_erasures());
   feeding.spawn(feed_->follow());
   feeding.spawn(feed_->run_evaluation());
+  feeding.spawn(progress_.run(with, hours()));
+  feeding.spawn(
+      env::every(env_.loop, others_state_read_every, [this] { return merge_others_state(); }));
   for (const auto& t : senders_) sending.spawn(send_after_replaced(*t));
   saving.spawn(save_state());
   bool cancelled = false;
@@ -261,17 +280,7 @@ env::awaitable<bool> alert_job::load_state() {
     const bool cancelled = co_await env::is_cancelled();
     if (cancelled) co_return false;
     if (pieces) {
-      for (const std::string& piece : *pieces) {
-        const auto some = standing::alert_state::decode(piece);
-        if (some) {
-          evaluator_.load_state(*some);
-          late_.load(some->late);
-        } else {
-          env_.log.error(
-              "part of an alert's saved state cannot be read: notifications may be sent again",
-              {{"alert", who_.name}, {"err", some.error().what}});
-        }
-      }
+      merge_state(*pieces);
       journal_trouble_.clear();
       co_return true;
     }
@@ -281,6 +290,35 @@ env::awaitable<bool> alert_job::load_state() {
     (void)co_await changed_.wait_for(read_retry_after);
   }
   co_return false;
+}
+
+void alert_job::merge_state(const std::vector<std::string>& pieces) {
+  standing::alert_state all;
+  for (const std::string& piece : pieces) {
+    const auto some = standing::alert_state::decode(piece);
+    if (!some) {
+      env_.log.error(
+          "part of an alert's saved state cannot be read: notifications may be sent again",
+          {{"alert", who_.name}, {"err", some.error().what}});
+      continue;
+    }
+    evaluator_.load_state(*some);
+    late_.load(some->late);
+    announced_.load(some->announced);
+    all.progress.merge(some->progress);
+    all.missed.merge(some->missed);
+  }
+  progress_.load(all);
+}
+
+// Takes over the alerts of a node that ran this rule at the same time, so that they end (rule A2).
+env::awaitable<void> alert_job::merge_others_state() {
+  const auto pieces = co_await journal_.read_new();
+  if (pieces && !pieces->empty()) {
+    merge_state(*pieces);
+    changed_.notify();
+  }
+  announced_.forget_old(unix_ms(env_.clock.now()));
 }
 
 void alert_job::hide_erased() {
@@ -306,23 +344,32 @@ void alert_job::open_senders() {
       trouble_at_ = env_.clock.boot();
       continue;
     }
-    senders_.push_back(
-        std::make_unique<alert_sender>(env_, who_, evaluator_, i, std::move(*to), changed_,
-                                       alert_changes(env_, client_, own_api_, erasures_)));
+    senders_.push_back(std::make_unique<alert_sender>(
+        env_, who_, evaluator_, announced_, i, std::move(*to), changed_,
+        alert_changes(env_, client_, own_api_, erasures_)));
   }
 }
 
 env::awaitable<void> alert_job::save_state() {
   // If the clock was set back, rewrite the journal, because appending cannot remove future times.
   if (step_before_ < duration::zero()) co_await write_whole();
+  bool has_saved_end = false;
   for (;;) {
-    unwritten_.merge(evaluator_.take_changes());
-    unwritten_.late.merge(late_.take_changes(stopping_));
+    standing::alert_state changes = evaluator_.take_changes();
+    changes.announced = announced_.take_changes();
+    const bool is_last = senders_done_ && !std::exchange(has_saved_end, true);
+    changes.late = late_.take_changes(is_last);
+    progress_.add_changes(changes, is_last);
+    // The list of matches includes late lines, so it must not be saved without their total.
+    if (changes.progress.started_ms != 0) changes.late.merge(late_.take_changes(true));
+    unwritten_.merge(changes);
     const bool any = !(unwritten_ == standing::alert_state());
     bool good = true;
     if (any) good = co_await write_changes();
+    announced_.note_saved();
+    if (!changes.announced.empty()) changed_.notify();
     const bool cancelled = co_await env::is_cancelled();
-    if (cancelled || (senders_done_ && (!any || !good))) co_return;
+    if (cancelled || (has_saved_end && (!any || !good))) co_return;
     if (good && journal_.loose_bytes() > std::max(loose_pieces_min, whole_bytes_)) {
       co_await write_whole();
     }
@@ -355,6 +402,8 @@ env::awaitable<bool> alert_job::write_changes() {
 env::awaitable<void> alert_job::write_whole() {
   standing::alert_state state = evaluator_.everything();
   state.late = late_.total();
+  state.announced = announced_.everything();
+  progress_.add_everything(state);
   std::string whole = state.encode();
   whole_bytes_ = whole.size();
   (void)co_await journal_.replace(std::move(whole));
@@ -403,9 +452,9 @@ api::standing_status alert_job::status() const {
   }
   if (feed_) feed_->describe(s);
   late_.describe(s);
+  progress_.describe(s);
   if (!feed_ && !setup_trouble_.empty()) s.state = "waiting";
-  const standing::working_hours& hours = shapes_ ? shapes_->hours() : counts_.value().hours();
-  const standing::hours_stretch period = hours.stretch_at(unix_ms(env_.clock.now()));
+  const standing::hours_stretch period = hours().stretch_at(unix_ms(env_.clock.now()));
   if (!period.open) s.hours_begin = from_unix_ms(period.end);
   const auto is_unjudged = [](const api::alert_status& a) { return a.state == "unjudged"; };
   auto blind = sight_.unjudged();

@@ -1,6 +1,7 @@
 #include "features/standing/node/alert_sender.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "features/standing/alert_rule.h"
 #include "features/standing/new_pattern_evaluator.h"
@@ -15,6 +16,8 @@ namespace {
 
 // The sender waits this long for more alerts, so that the alerts of one outage are sent together.
 constexpr duration grouping_delay = std::chrono::milliseconds(250);
+// A notification is sent after this long even if its announcement has not been saved yet.
+constexpr duration announcement_wait = std::chrono::seconds(1);
 constexpr duration refused_again = std::chrono::minutes(5);
 // After this many consecutive rejections, assume that the receiver is at fault, not a single alert.
 constexpr unsigned refusals_in_a_row = 3;
@@ -97,12 +100,13 @@ output::notice sample_notice(const alert_identity& who, const standing::alert_ru
 }
 
 alert_sender::alert_sender(env::environment env, const alert_identity& who,
-                           standing::alert_source& evaluator, std::size_t target,
-                           std::unique_ptr<output::notifier> to, env::event& changed,
-                           alert_changes findings)
+                           standing::alert_source& evaluator, standing::announcement_log& announced,
+                           std::size_t target, std::unique_ptr<output::notifier> to,
+                           env::event& changed, alert_changes findings)
     : env_(env),
       who_(who),
       evaluator_(evaluator),
+      announced_(announced),
       target_(target),
       to_(std::move(to)),
       changed_(changed),
@@ -117,6 +121,7 @@ env::awaitable<void> alert_sender::run() {
         std::vector<output::notice> due = notices_for(next());
         co_await findings_.look_up(evaluator_.rule(), std::move(due));
       }
+      co_await announce();
       const bool ended = co_await env::is_cancelled();
       if (ended) co_return;
       news = next();
@@ -143,10 +148,41 @@ env::awaitable<void> alert_sender::run() {
   }
 }
 
+// Earlier alerts come first, so that their resolution cannot end a newer alert.
+std::vector<standing::pending_notice> alert_sender::pending() const {
+  std::vector<standing::pending_notice> current = evaluator_.pending_notices();
+  const auto is_for_another = [this](const auto& news) { return news.target != target_; };
+  std::vector<standing::pending_notice> all = announced_.leftovers(current);
+  all.insert(all.end(), current.begin(), current.end());
+  std::erase_if(all, is_for_another);
+  return all;
+}
+
+// Saves which alerts are about to be sent, so that they are resolved even if this node then fails.
+env::awaitable<void> alert_sender::announce() {
+  const boot_time deadline = env_.clock.boot() + announcement_wait;
+  bool is_waiting = false;
+  while (true) {
+    const std::vector<standing::pending_notice> batch = next();
+    if (batch.empty() || batch.front().earlier_since) co_return;
+    // Announcing the whole backlog at once saves a write for each of its notifications.
+    bool has_added = false;
+    for (const standing::pending_notice& news : pending()) {
+      if (news.fires) has_added = announced_.announce(news) || has_added;
+    }
+    if (has_added) changed_.notify();
+    is_waiting = is_waiting || has_added;
+    if (!is_waiting || announced_.is_saved() || env_.clock.boot() >= deadline) co_return;
+    (void)co_await changed_.wait_for(deadline - env_.clock.boot());
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return;
+  }
+}
+
 std::vector<standing::pending_notice> alert_sender::next() const {
   std::vector<standing::pending_notice> mine;
-  for (standing::pending_notice& n : evaluator_.pending_notices()) {
-    if (n.target != target_) continue;
+  for (standing::pending_notice& n : pending()) {
+    if (!mine.empty() && mine.front().earlier_since && !n.earlier_since) break;
     const auto off = postponed_.find(n.about);
     if (off != postponed_.end() && env_.clock.boot() < off->second) continue;
     mine.push_back(std::move(n));
@@ -161,9 +197,13 @@ std::vector<output::notice> alert_sender::notices_for(
   std::vector<output::notice> notices;
   notices.reserve(news.size());
   for (const standing::pending_notice& n : news) {
-    evaluator_.count_again(n.about, unix_ms(env_.clock.now()));
-    notices.push_back(
-        notice_of(who_, evaluator_.rule(), n.about, evaluator_.record(n.about), n.fires));
+    standing::alert_record earlier;
+    earlier.since = n.earlier_since.value_or(0);
+    earlier.resolved = unix_ms(env_.clock.now());
+    if (!n.earlier_since) evaluator_.count_again(n.about, earlier.resolved);
+    const standing::alert_record& record = n.earlier_since ? earlier : evaluator_.record(n.about);
+    notices.push_back(notice_of(who_, evaluator_.rule(), n.about, record, n.fires));
+    if (!n.fires && notices.back().reason.empty()) notices.back().reason = evaluator_.end_reason();
     notices.back().since = std::min(notices.back().since, env_.clock.now());
     notices.back().replaced = evaluator_.is_replaced();
     notices.back().reminder = n.reminder;
@@ -174,6 +214,14 @@ std::vector<output::notice> alert_sender::notices_for(
 
 env::awaitable<void> alert_sender::send(std::vector<standing::pending_notice> news) {
   std::vector<output::notice> notices = notices_for(news);
+  // The records may change while the request is in flight.
+  std::vector<std::int64_t> starts;
+  std::vector<std::string> resolved_keys;
+  for (const standing::pending_notice& n : news) {
+    starts.push_back(n.earlier_since ? *n.earlier_since : evaluator_.record(n.about).since);
+    if (n.fires) continue;
+    std::ranges::move(announced_.open_keys(n, starts.back()), std::back_inserter(resolved_keys));
+  }
   if (one_by_one_ > 0) --one_by_one_;
   const auto outcome = co_await to_->send(std::move(notices));
   // A permanent rejection is reported until the next delivery, but it is not retried.
@@ -183,9 +231,11 @@ env::awaitable<void> alert_sender::send(std::vector<standing::pending_notice> ne
     co_return;
   }
   refusals_ = 0;
-  for (const standing::pending_notice& n : news) {
-    evaluator_.mark_notified(n);
-    postponed_.erase(n.about);
+  announced_.close(resolved_keys);
+  for (std::size_t i = 0; i < news.size(); ++i) {
+    if (news[i].fires) announced_.note_delivered(news[i], starts[i]);
+    if (!news[i].earlier_since) evaluator_.mark_notified(news[i]);
+    postponed_.erase(news[i].about);
   }
   told_ += news.size();
   // Notifications about new patterns are spaced out even if there is a backlog.
@@ -233,9 +283,7 @@ void alert_sender::note_failure(const error& e, const std::vector<standing::pend
 
 // The evaluator withdraws a notification that could not be delivered for too long.
 void alert_sender::note_if_given_up() {
-  if (trouble_.empty() || failure_ != failure::of_notification) return;
-  const auto is_mine = [this](const standing::pending_notice& n) { return n.target == target_; };
-  if (std::ranges::any_of(evaluator_.pending_notices(), is_mine)) return;
+  if (trouble_.empty() || failure_ != failure::of_notification || !pending().empty()) return;
   postponed_.clear();
   failure_ = failure::given_up;
   report_given_up();

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "features/standing/alert_source.h"
+#include "features/standing/announcement_log.h"
 #include "features/standing/node/alert_changes.h"
 #include "oklog/base/backoff.h"
 #include "oklog/env/event.h"
@@ -30,11 +31,11 @@ output::notice sample_notice(const alert_identity& who, const standing::alert_ru
 
 class alert_sender {
  public:
-  // `evaluator` and `changed` must outlive the sender, which waits on `changed` and also notifies
-  // it after each delivery.
+  // All references must outlive the sender, which waits on `changed`. It notifies `changed` after
+  // each delivery, and when `announced` must be saved.
   alert_sender(env::environment env, const alert_identity& who, standing::alert_source& evaluator,
-               std::size_t target, std::unique_ptr<output::notifier> to, env::event& changed,
-               alert_changes findings);
+               standing::announcement_log& announced, std::size_t target,
+               std::unique_ptr<output::notifier> to, env::event& changed, alert_changes findings);
 
   // Runs until stop() is called, but finishes any request that is in flight.
   env::awaitable<void> run();
@@ -51,7 +52,9 @@ class alert_sender {
  private:
   enum class failure { of_notification, of_repeat, given_up };
 
+  std::vector<standing::pending_notice> pending() const;
   std::vector<standing::pending_notice> next() const;
+  env::awaitable<void> announce();
   std::vector<output::notice> notices_for(const std::vector<standing::pending_notice>& news);
   env::awaitable<void> send(std::vector<standing::pending_notice> news);
   std::vector<standing::pending_notice> to_repeat() const;
@@ -62,6 +65,7 @@ class alert_sender {
   env::environment env_;
   const alert_identity& who_;
   standing::alert_source& evaluator_;
+  standing::announcement_log& announced_;
   const std::size_t target_;
   std::unique_ptr<output::notifier> to_;
   env::event& changed_;

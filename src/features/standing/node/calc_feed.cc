@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "features/standing/node/alert_feed.h"
+#include "features/standing/node/window_counts.h"
 #include "oklog/api/saved_question.h"
 #include "oklog/base/backoff.h"
 #include "oklog/base/percent.h"
@@ -91,6 +92,7 @@ env::awaitable<void> calc_feed::evaluate() {
     if (!done) {
       trouble_ = "cannot evaluate " + rule.calc.function + ": " + done.error().what;
       with_.sight.note_failure(trouble_);
+      with_.progress.note_interrupted();
     }
     const duration longest = judged_ ? calc_pause_max : calc_retry_max;
     duration pause = std::min(rule.over / calcs_in_window, longest);
@@ -115,8 +117,9 @@ env::awaitable<result<>> calc_feed::judge_windows() {
   co_return co_await judge_window(end);
 }
 
-// A partial result is enough to show that a number is too high. Missing lines could make a sum or
-// count look too low, however, so a "below" rule then returns an error.
+// An "above" rule fires on a partial result and says so, because alerts matter most during an
+// outage (rule A3). Missing lines would make a "below" rule fire in every outage, so it returns an
+// error.
 env::awaitable<result<>> calc_feed::judge_window(wall_time end) {
   const standing::alert_rule& rule = evaluator_.rule();
   const std::string url = url_of_calc(with_.node, with_.ignored.excluded_from(rule), end);
@@ -133,6 +136,11 @@ env::awaitable<result<>> calc_feed::judge_window(wall_time end) {
   }
   if (with_.steps.any()) co_return result<>{};
   judged_to_ = end;
+  if (verdict.gaps.empty()) {
+    with_.progress.note_complete(rule.over);
+  } else {
+    with_.progress.note_interrupted();
+  }
   evaluator_.take_verdict(verdict, unix_ms(end), unix_ms(env_.clock.now()));
   co_return result<>{};
 }

@@ -87,6 +87,7 @@ env::awaitable<void> new_pattern_feed::follow() {
     if (cancelled) co_return;
     if (live_) retry.reset();
     live_ = false;
+    with_.progress.note_interrupted();
     trouble_ = ended ? "" : "cannot follow new lines: " + ended.error().what;
     with_.sight.set_learning(ended.has_value());
     if (!ended) with_.sight.note_failure(trouble_);
@@ -151,8 +152,14 @@ env::awaitable<result<>> new_pattern_feed::hear(const rule_chunk& piece, std::in
   const coverage& covered = piece.said->covered;
   const bool partial = covered.state == coverage_state::partial && !covered.missing.empty();
   trouble_ = partial ? "some nodes did not respond: " + covered.missing.front().text : "";
-  if (!partial)
-    evaluator_.note_complete(unix_ms(from_unix_ms(reached) - standing::new_pattern_age_max));
+  evaluator_.set_gaps(
+      standing::gap_summary(partial ? covered.missing : covered.unreachable_ingesters()));
+  if (covered.may_lack_lines()) {
+    with_.progress.note_interrupted();
+    co_return result<>{};
+  }
+  evaluator_.note_complete(unix_ms(from_unix_ms(reached) - standing::new_pattern_age_max));
+  with_.progress.note_complete(stream_silence_max);
   co_return result<>{};
 }
 

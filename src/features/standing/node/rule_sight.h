@@ -11,6 +11,8 @@
 
 namespace oklog::node {
 
+// A stream is considered broken after this much silence, because it sends a heartbeat every 5 s.
+inline constexpr duration stream_silence_max = std::chrono::seconds(12);
 inline constexpr duration blind_max = std::chrono::minutes(1);
 
 class rule_sight {

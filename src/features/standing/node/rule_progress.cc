@@ -1,0 +1,241 @@
+#include "features/standing/node/rule_progress.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "features/standing/node/window_counts.h"
+#include "features/standing/only_topic.h"
+#include "oklog/base/backoff.h"
+#include "oklog/loss/report.h"
+
+namespace oklog::node {
+namespace {
+
+// A line that arrives during an interruption is found if it is at most this much older than that.
+constexpr duration missed_lines_look_back = std::chrono::hours(1);
+// The check waits this long, so that the rule has evaluated the lines that it has caught up on.
+constexpr duration interruption_checked_after = std::chrono::seconds(2);
+constexpr duration check_retry_max = std::chrono::minutes(1);
+// If the lines cannot be counted for this long, the period is reported without a count.
+constexpr duration check_tried_for = std::chrono::minutes(10);
+constexpr duration matches_saved_every = std::chrono::seconds(15);
+constexpr duration progress_saved_every_min = std::chrono::seconds(5);
+constexpr duration progress_saved_every_max = std::chrono::minutes(10);
+// A job that is restarted after a step of the clock is interrupted for less than this.
+constexpr duration clock_step_restart_max = std::chrono::seconds(30);
+constexpr duration missed_period_shown_for = std::chrono::days(7);
+constexpr duration interruption_shown_for = std::chrono::days(1);
+// A shorter interruption, such as that for a change of the rule, is not shown.
+constexpr duration interruption_shown_from = std::chrono::seconds(2);
+
+std::int64_t in_milliseconds(duration d) {
+  return d / std::chrono::milliseconds(1);
+}
+
+// Returns how long ago a line may have been written for the rule to evaluate it after a restart.
+duration reach_of(const standing::alert_rule& rule) {
+  return rule.of_shapes() ? rule.new_within : rule.counted_age();
+}
+
+}  // namespace
+
+rule_progress::rule_progress(env::environment env, std::string name,
+                             const standing::alert_rule& rule)
+    : env_(env),
+      name_(std::move(name)),
+      rule_(rule),
+      lists_matches_(rule.more_than && !rule.of_calc()) {}
+
+void rule_progress::load(const standing::alert_state& saved) {
+  missed_.merge(saved.missed);
+  const std::int64_t own_start = progress_.started_ms;
+  progress_.merge(saved.progress);
+  // This job may have started from nothing because every node with the rule's state was down.
+  const std::int64_t earlier_end = std::max(saved.progress.complete_ms, resumed_ms_);
+  if (!is_started_ || saved.progress.started_ms == 0 || earlier_end >= own_start) return;
+  unchecked_ = {std::min(earlier_end, unchecked_ ? unchecked_->begin : earlier_end), now()};
+}
+
+void rule_progress::start(std::int64_t resumed_ms, duration clock_step) {
+  const std::int64_t at = now();
+  const std::int64_t stopped_for = at - in_milliseconds(clock_step) - progress_.complete_ms;
+  const bool only_clock_moved =
+      clock_step != duration::zero() && stopped_for < in_milliseconds(clock_step_restart_max);
+  if (progress_.started_ms == 0) progress_.started_ms = progress_.complete_ms = at;
+  if (only_clock_moved) progress_.complete_ms = at - std::max<std::int64_t>(stopped_for, 0);
+  resumed_ms_ = std::min(resumed_ms, at);
+  // These times lie in the future if the clock has been set back.
+  progress_.started_ms = std::min(progress_.started_ms, at);
+  progress_.complete_ms = std::clamp(progress_.complete_ms, resumed_ms_, at);
+  progress_.forget_matches_to(resumed_ms_);
+  is_started_ = true;
+}
+
+std::int64_t rule_progress::listed_after() const {
+  if (!lists_matches_) return INT64_MAX;
+  return std::max(progress_.started_ms, progress_.listed_after_ms);
+}
+
+void rule_progress::note_match(const ulid& id) {
+  if (std::cmp_less_equal(id.ms(), listed_after())) return;
+  progress_.add_match(id);
+  has_new_matches_ = true;
+}
+
+void rule_progress::note_old_match(const ulid& id) {
+  const bool is_unseen = std::cmp_greater(id.ms(), listed_after()) &&
+                         !std::ranges::binary_search(progress_.matches, id);
+  if (is_unseen) note_interrupted();
+}
+
+void rule_progress::note_tally(std::uint64_t newest_ms) {
+  if (std::cmp_less_equal(newest_ms, listed_after())) return;
+  progress_.forget_matches_to(static_cast<std::int64_t>(newest_ms));
+  has_new_matches_ = true;
+}
+
+// Outside an interruption, only late lines can reveal such a period, and they have their own
+// report.
+void rule_progress::note_unfired(const standing::time_range_set& periods) {
+  const bool is_catching_up = is_interrupted_ || unchecked_ || env_.clock.boot() > next_note_due_;
+  for (const range& period : periods.all()) {
+    const bool is_new = period.end > progress_.complete_ms - in_milliseconds(rule_.delay) &&
+                        period.begin > std::max(progress_.started_ms, resumed_ms_);
+    if (is_catching_up && is_new) unfired_.add(period);
+  }
+}
+
+void rule_progress::note_complete(duration interval) {
+  const boot_time at = env_.clock.boot();
+  // A process that was frozen or overloaded gets no other sign of its interruption.
+  if (std::exchange(is_interrupted_, false) || at > next_note_due_) {
+    unchecked_ = {unchecked_ ? unchecked_->begin : progress_.complete_ms, now()};
+    const bool is_shown =
+        unchecked_->end - unchecked_->begin >= in_milliseconds(interruption_shown_from);
+    if (is_shown && unchecked_->begin > progress_.started_ms) interruption_ = unchecked_;
+  }
+  next_note_due_ = at + interval;
+  // The saved time stays behind an unchecked interruption, so that another job would check it.
+  if (!unchecked_) progress_.complete_ms = now();
+}
+
+env::awaitable<void> rule_progress::run(const feed_setup& with,
+                                        const standing::working_hours& hours) {
+  hours_ = &hours;
+  backoff retry(interruption_checked_after, check_retry_max);
+  duration pause = interruption_checked_after;
+  while (true) {
+    co_await env_.loop.sleep(pause);
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return;
+    pause = interruption_checked_after;
+    if (!unchecked_ || now() - unchecked_->end < in_milliseconds(pause)) continue;
+    const range interruption = *unchecked_;
+    const result<> checked = co_await check(with, interruption);
+    if (!checked && checked.error().code == errc::cancelled) co_return;
+    if (!checked && now() - interruption.end < in_milliseconds(check_tried_for)) {
+      pause = retry.next();
+      continue;
+    }
+    if (!checked) report(interruption, 0);
+    retry.reset();
+    const standing::time_range_set unfired = std::exchange(unfired_, {});
+    for (const range& period : unfired.all()) report(period, 0);
+    if (unchecked_ == interruption) unchecked_.reset();
+    if (unchecked_ && unchecked_->begin == interruption.begin) unchecked_->begin = interruption.end;
+    progress_.complete_ms = std::max(progress_.complete_ms, interruption.end);
+    with.changed.notify();
+  }
+}
+
+// Counts the matches in (begin, end] that are not listed as seen.
+env::awaitable<result<std::uint64_t>> rule_progress::count_unseen(const feed_setup& with,
+                                                                  range lines) {
+  if (lines.begin >= lines.end) co_return std::uint64_t{0};
+  const std::vector<ulid> listed_before = progress_.matches;
+  CO_TRY_LET(window_counts counted, co_await count_total(with, rule_, lines.begin + 1, lines.end));
+  if (counted.covered.may_lack_lines()) co_return fail(errc::unavailable, "the count is partial");
+  // Late matches may have been added to the list meanwhile, and may have displaced others.
+  std::set<ulid> listed(listed_before.begin(), listed_before.end());
+  listed.insert(progress_.matches.begin(), progress_.matches.end());
+  const auto seen =
+      static_cast<std::uint64_t>(std::ranges::count_if(listed, [lines](const ulid& id) {
+        return std::cmp_greater(id.ms(), lines.begin) && std::cmp_less_equal(id.ms(), lines.end);
+      }));
+  co_return counted.lines[""] - std::min(counted.lines[""], seen);
+}
+
+env::awaitable<result<>> rule_progress::check(const feed_setup& with, range interruption) {
+  const std::int64_t delay_ms = rule_.of_shapes() ? 0 : in_milliseconds(rule_.delay);
+  const std::int64_t earliest = std::max(progress_.started_ms, resumed_ms_);
+  const range skipped{std::max(interruption.begin - delay_ms, earliest),
+                      interruption.end - in_milliseconds(reach_of(rule_))};
+  // These rules can miss an incident in a period without any lines.
+  if (rule_.of_silence() || rule_.of_shapes() || !rule_.calc.below.empty()) {
+    if (skipped.begin < skipped.end) report(skipped, 0);
+    co_return result<>{};
+  }
+  const bool is_exact = listed_after() <= skipped.begin;
+  const std::int64_t look_back = interruption.begin - in_milliseconds(missed_lines_look_back);
+  const range searched{std::min(skipped.begin, std::max(listed_after(), look_back)), skipped.end};
+  CO_TRY_LET(const std::uint64_t unseen, co_await count_unseen(with, searched));
+  if (unseen == 0) co_return result<>{};
+  std::uint64_t unseen_in_skipped = unseen;
+  if (searched != skipped) {
+    CO_TRY_LET(unseen_in_skipped, co_await count_unseen(with, skipped));
+  }
+  report(unseen_in_skipped >= unseen ? skipped : searched, is_exact ? unseen : 0);
+  progress_.forget_matches_to(searched.end);
+  co_return result<>{};
+}
+
+void rule_progress::report(range period, std::uint64_t lines) {
+  const standing::hours_stretch hours = hours_->stretch_at(period.begin);
+  if (!hours.open && hours.end >= period.end + in_milliseconds(reach_of(rule_))) return;
+  const wall_time from = std::chrono::floor<std::chrono::seconds>(from_unix_ms(period.begin));
+  const wall_time to = std::chrono::ceil<std::chrono::seconds>(from_unix_ms(period.end));
+  if (now() - missed_.found_ms >= in_milliseconds(interruption_shown_for)) {
+    missed_ = {.from_ms = unix_ms(from)};
+  }
+  missed_ = {std::max(now(), missed_.found_ms + 1), std::min(missed_.from_ms, unix_ms(from)),
+             std::max(missed_.to_ms, unix_ms(to))};
+  has_new_report_ = true;
+  loss::report(env_, "alert_period_missed",
+               {.subject = name_,
+                .lines = lines,
+                .topic = standing::only_topic(rule_.question),
+                .from = from,
+                .to = to,
+                .values = {{"from", format_rfc3339(from)}, {"to", format_rfc3339(to)}}});
+}
+
+// The list of matches makes the check exact even if the saved time is old. Without the list, an old
+// time would make a short interruption look longer than the rule's window.
+void rule_progress::add_changes(standing::alert_state& changes, bool is_last) {
+  if (!is_started_) return;
+  duration interval =
+      std::clamp(reach_of(rule_) / 4, progress_saved_every_min, progress_saved_every_max);
+  if (lists_matches_) interval = has_new_matches_ ? matches_saved_every : progress_saved_every_max;
+  const bool is_due = !saved_at_ || env_.clock.boot() - *saved_at_ >= interval;
+  if (!is_due && !is_last && !has_new_report_ && changes == standing::alert_state()) return;
+  saved_at_ = env_.clock.boot();
+  has_new_matches_ = has_new_report_ = false;
+  add_everything(changes);
+}
+
+void rule_progress::add_everything(standing::alert_state& state) const {
+  state.progress.merge(progress_);
+  state.missed.merge(missed_);
+}
+
+void rule_progress::describe(api::standing_status& status) const {
+  if (now() - missed_.found_ms < in_milliseconds(missed_period_shown_for)) {
+    status.missed = {from_unix_ms(missed_.from_ms), from_unix_ms(missed_.to_ms)};
+  }
+  if (interruption_ && now() - interruption_->end < in_milliseconds(interruption_shown_for)) {
+    status.interrupted = {from_unix_ms(interruption_->begin), from_unix_ms(interruption_->end)};
+  }
+}
+
+}  // namespace oklog::node
