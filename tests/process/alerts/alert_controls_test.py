@@ -260,13 +260,14 @@ class Incidents(AlertCase):
     def test_removing_an_alert_rule_resolves_its_open_incident_even_after_a_restart(self) -> None:
         self.begin()
         self.pager.status = 503
-        self.assertIn("incidents will be resolved", self.alert(self.running, "remove", "oom")[1])
+        self.assertIn("its receivers get a resolution", self.alert(self.running, "remove", "oom")[1])
         oklog.until(lambda: "cannot send a notification" in self.running.log(), "the first attempt")
         self.running.kill()
         self.pager.status = 200
         self.running.start()
         self.wait_for("trigger", "resolve")
-        self.assertEqual(self.chat.states("oom"), ["firing"])
+        oklog.until(lambda: self.chat.states("oom")[-1] == "resolved", "the chat's resolution")
+        self.assertEqual(bodies(self.chat)[-1]["reason"], "the rule was removed")
         self.assertEqual(json.loads(self.running.get("/standing")[2])["standing"], [])
 
     def test_removing_a_receiver_from_a_rule_resolves_its_incident_and_adding_it_back_opens_a_new_incident(self) -> None:
@@ -279,7 +280,8 @@ class Incidents(AlertCase):
         self.alert(self.running, "pause", "oom")
         self.alert(self.running, "remove", "oom")
         self.wait_for("trigger", "resolve", "trigger", "resolve")
-        self.assertEqual(self.chat.states("oom"), ["firing"])
+        oklog.until(lambda: len(self.chat.calls) > 1, "the chat's resolution")
+        self.assertEqual(self.chat.states("oom"), ["firing", "resolved"])
 
 
 if __name__ == "__main__":

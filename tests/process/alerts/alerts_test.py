@@ -20,7 +20,7 @@ SOON = 8  # In seconds. On an idle machine, a notification arrives within 2 seco
 class Hook:
     """A mock webhook that records the arrival time and body of each notification."""
 
-    def __init__(self):
+    def __init__(self, host="127.0.0.1"):
         self.calls = []
         self.status = 200
         hook = self
@@ -40,10 +40,10 @@ class Hook:
             def log_message(self, *args):
                 pass
 
-        self.server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        self.server = http.server.ThreadingHTTPServer((host, 0), Handler)
         self.thread = threading.Thread(target=self.server.serve_forever, daemon=True)
         self.thread.start()
-        self.url = f"http://127.0.0.1:{self.server.server_address[1]}/hook/secret"
+        self.url = f"http://{host}:{self.server.server_address[1]}/hook/secret"
 
     def states(self, name):
         return [body["state"] for _, body in self.calls if body["name"] == name]
