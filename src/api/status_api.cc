@@ -113,6 +113,7 @@ constexpr json_struct store_status_json([](auto& f, auto& s) {
   f.optional("verifying", s.verifying);
   f("draining", s.draining);
   f.optional("case_files", s.case_files);
+  f.optional("pending_journals", s.pending_journals);
   f("lines_a_second", s.lines_a_second);
 });
 

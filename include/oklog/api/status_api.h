@@ -91,6 +91,8 @@ struct store_status {
   bool verifying = false;  // True if those partitions are only waiting to be verified.
   bool draining = false;
   std::uint64_t case_files = 0;  // of open cases, on this store
+  // The number of alerts and outputs whose saved state a draining store has yet to hand over.
+  std::uint64_t pending_journals = 0;
   double lines_a_second = 0;     // consumed in the last minute
 };
 

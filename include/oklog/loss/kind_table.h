@@ -172,6 +172,15 @@ inline constexpr auto kind_table = std::to_array<kind>({
     {"output_paused", stalled, origin::node,
      "the output {subject} is paused, and will miss any lines that expire in the meantime",
      "To continue, run `oklog standing resume {subject}`"},
+    {"output_position_missing", stalled, origin::node,
+     "the output {subject} has not sent {scope}, because its latest position may be on stores "
+     "that are down ({nodes})",
+     "Start those stores. If their disks are lost, run `oklog forget` for each of them", 10min,
+     "an output cannot find its position"},
+    {"output_position_lost", lost, origin::node,
+     "the output {subject} may have missed lines from {from} to {to}, because the stores that had "
+     "its position were lost",
+     "To send the lines of that period, run `oklog transfer` with -from and -to"},
     {"alert_lines_late", skipped, origin::node,
      "the alert {subject} ignored {lines} that arrived too late for its time window",
      "To count such lines, increase its -over or -delay. `oklog alert show {subject}` shows how "

@@ -21,6 +21,11 @@ class state_journal {
   virtual env::awaitable<result<std::vector<std::string>>> read_new() {
     co_return std::vector<std::string>();
   }
+  // Returns the entries that other nodes have written since the last read. A rule runs on both
+  // sides of a network split, and the other side's entries arrive here once the split has healed.
+  virtual env::awaitable<result<std::vector<std::string>>> read_new() {
+    co_return std::vector<std::string>();
+  }
   // Returns once the entry is on the local disk and, if another store is up, on that store's disk.
   // Errors: io, no_space, cancelled.
   virtual env::awaitable<result<>> add(std::string piece) = 0;
