@@ -5,9 +5,9 @@ import re
 import sys
 
 TOP = pathlib.Path(__file__).resolve().parent.parent
-ID = re.compile(r"\b[BEKLCRD]\d{1,2}\b")
-ROW = re.compile(r"^\| ([BEKLCRD]\d{1,2}) \| (.*)", re.M)
-NO_RULES = {"B0", "C0"}  # part of a URL; control characters
+ID = re.compile(r"\b[ABEKLCRD]\d{1,2}\b")
+ROW = re.compile(r"^\| ([ABEKLCRD]\d{1,2}) \| (.*)", re.M)
+NO_RULES = {"A0", "A9", "B0", "C0"}  # options of grep; part of a URL; control characters
 LATER = "(sessions)"  # what a rule speaks of does not exist yet
 
 
