@@ -19,6 +19,20 @@ constexpr duration complete_at_end = std::chrono::seconds(3);
 // Batches of at least this size are reused, because allocating one costs as much as copying it.
 constexpr std::size_t spare_bytes_min = std::size_t{1} << 20;
 
+// Smaller requests grow again after this long, even if the destination is still slow.
+constexpr duration grow_after = std::chrono::minutes(10);
+
+// Returns the records from index `begin` up to, but not including, index `end`.
+batch part_of_batch(const batch& records, std::uint32_t begin, std::uint32_t end) {
+  batch part;
+  std::uint32_t index = 0;
+  records.for_each([&](const record_view& r) {
+    if (index >= begin && index < end) part.add(r);
+    ++index;
+  });
+  return part;
+}
+
 // Returns the batch's size in memory.
 std::size_t weight(const batch& b) {
   return b.bytes() + b.runs().size() * sizeof(id_run);
@@ -220,27 +234,55 @@ void batch_sender::drop_erased(batch& records) {
   records = std::move(left);
 }
 
+// Returns false if a request failed. The batch then keeps only the records that were not accepted.
 env::awaitable<bool> batch_sender::give_once(numbered_batch& what) {
-  drop_erased(what.records);
-  if (what.records.empty()) {
-    in_flight_.erase(what.number);
-    if (idle()) state_.trouble.reset();  // There are no records left that could fail.
-    co_return true;
+  for (drop_erased(what.records); !what.records.empty(); drop_erased(what.records)) {
+    const std::uint32_t count = std::min(what.records.records(), part_records_);
+    const bool whole = count == what.records.records();
+    const batch part = whole ? batch() : part_of_batch(what.records, 0, count);
+    const batch& records = whole ? what.records : part;
+    begun_ = true;
+    const std::size_t erased = count_erased(records.min(), records.max());
+    const boot_time sent = env_.clock.boot();
+    auto taken = co_await to_.give(records);
+    if (!taken) {
+      if (taken.error().code == errc::cancelled) co_return false;
+      if (taken.error().code == errc::timeout) shrink_requests(count, env_.clock.boot() - sent);
+      note_failure(taken.error());
+      failed_min_ = records.min();
+      failed_max_ = records.max();
+      failed_erased_ = erased;
+      co_return false;
+    }
+    if (count == part_records_) grow_requests(env_.clock.boot() - sent);
+    if (!taken->empty()) co_await keep_refused(records, std::move(*taken));
+    note_taken(records);
+    batch rest = whole ? batch() : part_of_batch(what.records, count, what.records.records());
+    state_.waiting_bytes = state_.waiting_bytes - weight(what.records) + weight(rest);
+    std::swap(rest, what.records);
+    if (rest.bytes() >= spare_bytes_min) {
+      spare_ = std::move(rest);
+      spare_.clear();
+    }
+    if (stopping_ && !whole) co_return false;
   }
-  begun_ = true;
-  const std::size_t erased = count_erased(what.records.min(), what.records.max());
-  auto taken = co_await to_.give(what.records);
-  if (!taken) {
-    if (taken.error().code == errc::cancelled) co_return false;
-    note_failure(taken.error());
-    failed_min_ = what.records.min();
-    failed_max_ = what.records.max();
-    failed_erased_ = erased;
-    co_return false;
-  }
-  if (!taken->empty()) co_await keep_refused(what.records, std::move(*taken));
-  note_taken(what);
+  in_flight_.erase(what.number);
+  if (idle()) state_.trouble.reset();  // There are no records left that could fail.
   co_return true;
+}
+
+// Each timeout may take a minute and repeat lines, so the size falls faster than it grows.
+void batch_sender::shrink_requests(std::uint32_t records, duration waited) {
+  part_records_ = std::clamp(records / 4, 1U, part_records_);
+  timeout_ = waited;
+  resized_ = env_.clock.boot();
+}
+
+// Doubles the size of requests if the destination is likely to accept them in time.
+void batch_sender::grow_requests(duration waited) {
+  if (3 * waited >= timeout_ && env_.clock.boot() - resized_ < grow_after) return;
+  part_records_ = part_records_ > terms_.records_max / 2 ? ~0U : 2 * part_records_;
+  resized_ = env_.clock.boot();
 }
 
 env::awaitable<void> batch_sender::keep_refused(const batch& from,
@@ -269,19 +311,13 @@ void batch_sender::note_failure(const error& e) {
                 {{"err", e.what}, {"times", times}});
 }
 
-void batch_sender::note_taken(numbered_batch& what) {
+void batch_sender::note_taken(const batch& records) {
   if (state_.trouble) env_.log.info("the destination is accepting lines again");
   state_.trouble.reset();
-  state_.given += what.records.records();
-  state_.given_bytes += what.records.bytes();
-  state_.waiting_bytes -= weight(what.records);
+  state_.given += records.records();
+  state_.given_bytes += records.bytes();
   last_taken_ = env_.clock.boot();
-  hooks_.taken(what.records);
-  if (what.records.bytes() >= spare_bytes_min) {
-    spare_ = std::move(what.records);
-    spare_.clear();
-  }
-  in_flight_.erase(what.number);
+  hooks_.taken(records);
 }
 
 std::uint64_t batch_sender::outstanding() const {

@@ -391,6 +391,7 @@ meaning meaning_of(std::string_view place, const external_response& a) {
     return {errc::invalid, std::string(": the proxy denied access, so ") + proxy_login_hint};
   }
   if (a.status == 408) return {errc::timeout, ": the request timed out"};
+  if (a.status == 504) return {errc::timeout, ""};
   if (a.status == 429) return {errc::busy, ": the server is busy"};
   if (a.status >= 500) return {errc::unavailable, ""};
   return {errc::invalid, ""};

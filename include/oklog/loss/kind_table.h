@@ -173,8 +173,8 @@ inline constexpr auto kind_table = std::to_array<kind>({
      "the output {subject} is paused, and will miss any lines that expire in the meantime",
      "To continue, run `oklog standing resume {subject}`"},
     {"output_position_missing", stalled, origin::node,
-     "the output {subject} has not sent {scope}, because its latest position may be on stores "
-     "that are down ({nodes})",
+     "the output {subject} is holding back the lines from {from} to {to}, because its position "
+     "may be on stores that are down ({nodes})",
      "Start those stores. If their disks are lost, run `oklog forget` for each of them", 10min,
      "an output cannot find its position"},
     {"output_position_lost", lost, origin::node,

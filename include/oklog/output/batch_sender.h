@@ -98,16 +98,22 @@ class batch_sender {
   env::awaitable<void> shut_down();
   env::awaitable<void> give(numbered_batch_ptr what);
   env::awaitable<bool> give_once(numbered_batch& what);
+  void shrink_requests(std::uint32_t records, duration waited);
+  void grow_requests(duration waited);
   void drop_erased(batch& records);
   std::size_t count_erased(const ulid& min, const ulid& max) const;
   env::awaitable<void> keep_refused(const batch& from, std::vector<refused_record> which);
   void note_failure(const error& e);
-  void note_taken(numbered_batch& what);
+  void note_taken(const batch& records);
 
   env::environment env_;
   output& to_;
   batch_sender_hooks hooks_;
   terms terms_;
+  // After a timeout, batches are sent in parts of at most this many records.
+  std::uint32_t part_records_ = ~0U;
+  duration timeout_{};  // How long the last request that timed out took.
+  boot_time resized_;   // When `part_records_` last changed.
   batch open_;   // The batch being filled. Its number will be `next_number_`.
   batch spare_;  // An empty batch that keeps the memory of a large batch for reuse.
   boot_time opened_;

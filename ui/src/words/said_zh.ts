@@ -128,6 +128,8 @@ export const noticesZh: Record<string, string> = {
   output_rejecting: "输出 {subject} 的目标正在拒绝其大部分日志。请运行 `oklog standing show {subject}` 查找原因，并修复目标",
   output_labels_dropped: "{subject} 的索引拒绝了部分日志的标签或主题，这些日志存入时不含这些字段。请安装 docs/reference/elasticsearch.md 中的索引模板",
   output_paused: "输出 {subject} 已暂停，会漏掉在此期间过期的日志。要继续，请运行 `oklog standing resume {subject}`",
+  output_position_missing: "输出 {subject} 暂不发送 {from} 到 {to} 的日志，因为它的发送位置可能保存在已停止的存储节点上（{nodes}）。请启动这些节点；如果它们的磁盘已丢失，请对每个节点运行 `oklog forget`",
+  output_position_lost: "输出 {subject} 可能漏掉了 {from} 到 {to} 的日志，因为保存其发送位置的存储节点已丢失。要发送该时段的日志，请运行带 -from 和 -to 的 `oklog transfer`",
   alert_period_missed: "告警 {subject} 在 {from} 到 {to} 期间没有运行或无法读取全部日志，可能错过了一次事件。`oklog alert show {subject}` 会给出查找该时段日志的命令",
   alert_lines_late: "告警 {subject} 忽略了到达太晚、已超出其时间窗口的日志（{lines}）。如需统计这类日志，请增大它的 -over 或 -delay；`oklog alert show {subject}` 会显示延迟了多久",
   pattern_lines_late: "告警 {subject} 忽略了延迟超过一小时的日志（{lines}）。如需检查其中是否有新模式，请运行 `oklog alert show {subject}` 给出的命令",
