@@ -69,14 +69,20 @@ class Transfer(oklog.Case):
         self.assertEqual([path for path in users if not os.path.exists(path)], [])
 
     def test_a_damaged_start_time_stops_the_transfer_until_it_is_deleted(self):
-        self.n.forward(numbered("a", 10))
-        self.once("-name", "docs")
+        def follow(count):
+            self.n.forward(numbered("a", 10, count - 10))
+            t = self.popen(*self.command("-name", "docs"), stderr=subprocess.DEVNULL)
+            self.until_there(count)
+            t.send_signal(signal.SIGINT)
+            self.assertEqual(t.wait(oklog.PATIENCE), 0)
+
+        follow(10)
         with open(os.path.join(self.state, "docs", "BEGIN"), "r+b") as f:
             f.write(b"3")
-        self.assertIn(b"BEGIN is damaged. Delete it", self.once("-name", "docs").stderr)
+        self.assertIn(b"BEGIN is damaged. Delete it", oklog.run(*self.command("-name", "docs")).stderr)
         os.remove(f.name)
-        self.assertEqual(self.once("-name", "docs").returncode, 0)
-        self.assertEqual(len(self.there()), 10)
+        follow(20)
+        self.assertEqual(self.there(), numbered("a", 20).splitlines())
 
     def test_a_transfer_follows_new_lines_stops_cleanly_and_resumes(self):
         self.n.forward(numbered("a", 100))
