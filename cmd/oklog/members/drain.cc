@@ -35,6 +35,9 @@ std::string hint(const api::store_status& store, wall_time now) {
     return " (" + std::to_string(store.damaged) +
            " damaged segments are delaying the drain; see `oklog status`)";
   }
+  if (store.segments == 0 && store.pending_journals > 0) {
+    return " (waiting for other stores to copy the state of alerts and managed outputs)";
+  }
   if (store.segments == 0) return " (and " + std::to_string(store.case_files) + " case files)";
   if (!store.newest || now >= *store.newest + std::chrono::hours(1)) return "";
   return " (data for the current hour is moved a few minutes after that hour ends)";
@@ -57,7 +60,7 @@ env::awaitable<int> watch(env::environment env, seen_member of) {
         co_return say("drain", "the drain was cancelled by another command", exit_failed);
       const std::uint64_t left = store.bytes;
       most = std::max(most, left);
-      if (store.segments == 0 && store.case_files == 0) {
+      if (store.segments == 0 && store.case_files == 0 && store.pending_journals == 0) {
         (void)write_out(
             "The store is drained. Other stores have all its data, so you can stop it.\n");
         const std::uint64_t odd = store.quarantined + store.unreadable;

@@ -321,8 +321,10 @@ void journal_disk::give_back(const result<>& outcome) {
   free_.notify();
 }
 
-env::awaitable<result<>> journal_disk::add(std::vector<checkpoint_entry> pieces) {
+env::awaitable<result<>> journal_disk::add(std::vector<checkpoint_entry> pieces, bool from_peer) {
+  if (pieces.empty()) co_return result<>{};
   const auto mine = std::make_shared<waiting>();
+  mine->from_peer = from_peer;
   mine->pieces = std::move(pieces);
   queue_.push_back(mine);
   while (!mine->outcome) {
@@ -349,7 +351,10 @@ env::awaitable<result<>> journal_disk::write_waiting() {
     return journal_.append(std::move(pieces));
   };
   const result<> outcome = co_await env::offload(env_.loop, write);
-  for (const auto& w : all) w->outcome = outcome;
+  for (const auto& w : all) {
+    w->outcome = outcome;
+    if (outcome) ++(w->from_peer ? peer_writes_ : own_writes_);
+  }
   co_return outcome;
 }
 

@@ -132,17 +132,21 @@ class journal_disk {
 
   // Each function opens the journal if necessary, and can fail like `journal_files` or with
   // `cancelled`. When add() succeeds, the entries are on disk.
-  env::awaitable<result<>> add(std::vector<checkpoint_entry> pieces);
+  env::awaitable<result<>> add(std::vector<checkpoint_entry> pieces, bool from_peer = false);
   env::awaitable<result<std::vector<checkpoint_entry>>> read();
   env::awaitable<result<>> remove();
   // Applies the filter to the entries that are already on disk.
   env::awaitable<result<>> rewrite();
   // journal_files::known(), encoded.
   env::awaitable<result<std::string>> known();
+  // Return how many calls of add() have written this node's entries, and those of other nodes.
+  std::uint64_t own_writes() const { return own_writes_; }
+  std::uint64_t peer_writes() const { return peer_writes_; }
 
  private:
   struct waiting {
     std::vector<checkpoint_entry> pieces;
+    bool from_peer = false;
     std::optional<result<>> outcome;
   };
 
@@ -156,6 +160,8 @@ class journal_disk {
   std::function<checkpoint_filter()> make_filter_ = [] { return checkpoint_filter(); };
   std::deque<std::shared_ptr<waiting>> queue_;
   std::uint64_t damaged_ = 0;  // The number of lost entries that have already been logged.
+  std::uint64_t own_writes_ = 0;
+  std::uint64_t peer_writes_ = 0;
   bool busy_ = false;
   env::event free_;
 };

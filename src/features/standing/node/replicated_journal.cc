@@ -11,9 +11,6 @@ namespace {
 // The timeout for reading another store's entries. If it expires, some lines may be sent twice.
 constexpr duration read_wait = std::chrono::seconds(5);
 constexpr duration give_wait = std::chrono::seconds(2);
-constexpr duration journal_offer_wait = std::chrono::seconds(10);
-// The journal is copied to this many stores, so the next owner has it even after several failures.
-constexpr std::size_t spread_max = 5;
 
 env::awaitable<void> keep_outcome(env::awaitable<result<>> op, result<>* out) {
   *out = co_await std::move(op);
@@ -34,33 +31,45 @@ replicated_journal::replicated_journal(env::environment env, api::journal_client
 
 // First copies the other stores' entries to the local disk, and then reads the journal from there.
 env::awaitable<result<std::vector<std::string>>> replicated_journal::read() {
-  CO_TRY_LET(const std::string known, co_await disk_->known());
   std::vector<env::awaitable<void>> asking;
-  for (journal_peer& peer : others_()) asking.push_back(ask(std::move(peer), known));
+  for (journal_peer& peer : others_()) asking.push_back(ask(std::move(peer)));
   co_await env::all(env_.loop, std::move(asking));
+  co_return co_await read_disk(false);
+}
+
+env::awaitable<result<std::vector<std::string>>> replicated_journal::read_disk(bool only_new) {
+  const std::uint64_t peer_writes = disk_->peer_writes();
+  std::set<ulid> fetched = fetched_;
   CO_TRY_LET(const std::string here, co_await disk_->known());
   CO_TRY_LET(std::vector<checkpoint_entry> pieces, co_await disk_->read());
   CO_TRY_LET(const checkpoint_id_set all, checkpoint_id_set::decode(here));
-  seen_.merge(all);
   std::vector<std::string> out;
-  loose_ = 0;
+  if (!only_new) loose_ = 0;
   for (checkpoint_entry& p : pieces) {
+    const bool is_new = seen_.add(p.id) && p.id.stream() != writer_;
+    if (only_new && !is_new) continue;
     if (p.holds.empty()) loose_ += p.bytes.size();
     out.push_back(std::move(p.bytes));
   }
+  seen_.merge(all);
+  peer_writes_ = peer_writes;
+  read_ = std::move(fetched);
   co_return out;
 }
 
-env::awaitable<void> replicated_journal::ask(journal_peer peer, std::string known) {
+env::awaitable<result<>> replicated_journal::fetch(journal_peer peer) {
+  CO_TRY_LET(std::string known, co_await disk_->known());
   auto asking = client_.ask(peer.api, peer.id, which_, std::move(known));
-  const auto answer = co_await env::with_timeout(env_.loop, read_wait, "fetching the saved state",
-                                                 std::move(asking));
-  result<> taken = fail(errc::unavailable, "the store did not respond");
-  if (answer) {
-    taken = co_await disk_->add(read_pieces(*answer));
-  } else {
-    taken = answer.error();
-  }
+  CO_TRY_LET(const std::string entries,
+             co_await env::with_timeout(env_.loop, read_wait, "fetching the saved state",
+                                        std::move(asking)));
+  CO_TRY(co_await disk_->add(read_pieces(entries), true));
+  fetched_.insert(peer.id);
+  co_return result<>{};
+}
+
+env::awaitable<void> replicated_journal::ask(journal_peer peer) {
+  const result<> taken = co_await fetch(peer);
   if (taken) co_return;
   env_.log.warn(
       "cannot read the state of a standing query from another store",
@@ -105,10 +114,10 @@ env::awaitable<result<>> replicated_journal::add(std::string bytes) {
   co_return co_await find_replica();
 }
 
-env::awaitable<result<>> replicated_journal::replace(std::string whole) {
+env::awaitable<result<>> replicated_journal::replace(std::string whole, std::string replaced) {
   const std::size_t before = loose_;
   std::vector<checkpoint_entry> one(1);
-  one[0].holds = seen_.encode();
+  one[0].holds = std::move(replaced);
   one[0].id = piece_id(writer_, ++last_);
   one[0].bytes = std::move(whole);
   seen_.add(one[0].id);
@@ -144,15 +153,6 @@ env::awaitable<result<>> replicated_journal::find_replica() {
     if (stopped) break;
   }
   co_return outcome;
-}
-
-env::awaitable<void> replicated_journal::spread() {
-  std::vector<journal_peer> all = others_();
-  if (all.size() > spread_max) all.resize(spread_max);
-  for (journal_peer& peer : all) {
-    if (peer.id == replica_) continue;
-    (void)co_await offer(std::move(peer));  // A failure is retried in a minute.
-  }
 }
 
 }  // namespace oklog::node

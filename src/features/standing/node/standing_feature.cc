@@ -11,6 +11,7 @@
 #include "node/erasures/erasure_keeper.h"
 #include "node/notices.h"
 #include "node/query/query_services.h"
+#include "node/store/storer.h"
 #include "oklog/output/notify.h"
 #include "oklog/query/line_groups.h"
 
@@ -126,6 +127,10 @@ void standing_feature::make_journals() {
     const document::edition* const is = core_.documents.document_set().find(which.title);
     return is != nullptr && is->born == which.born ? is->text : std::string();
   });
+  journals_->use_drains([this](const ulid& id) {
+    const cluster::store_entry* const entry = core_.store->roster().roster().store(id);
+    return entry != nullptr && entry->draining;
+  });
   scrubber_ = std::make_unique<job_scrubber>(core_.env, core_.erasures, *journals_, core_.home);
   core_.erasures.add_place(*scrubber_);
   scheduler_.set_journals(
@@ -194,6 +199,12 @@ void standing_feature::on_ready(env::task_group& tasks) {
 
 void standing_feature::add_status(api::node_status& s) const {
   add_notices(s.attention, "standing_query_stuck", scheduler_.attention());
+  if (!journals_ || !s.store) return;
+  s.store->pending_journals = journals_->pending_journals();
+  for (api::notice& notice : s.attention) {
+    if (notice.code == "drained" && s.store->pending_journals > 0)
+      notice = make_notice("draining", {{"n", "0"}, {"id", s.node}});
+  }
 }
 
 env::awaitable<void> standing_feature::drain() {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "oklog/base/result.h"
+#include "oklog/base/ulid.h"
 #include "oklog/env/scheduler.h"
 
 namespace oklog::node {
@@ -21,15 +22,13 @@ class state_journal {
   virtual env::awaitable<result<std::vector<std::string>>> read_new() {
     co_return std::vector<std::string>();
   }
-  // Returns the entries that other nodes have written since the last read. A rule runs on both
-  // sides of a network split, and the other side's entries arrive here once the split has healed.
-  virtual env::awaitable<result<std::vector<std::string>>> read_new() {
-    co_return std::vector<std::string>();
-  }
+  // Returns true if read() or read_new() has returned the entries of this other store.
+  virtual bool has_read(const ulid& /*store*/) const { return true; }
   // Returns once the entry is on the local disk and, if another store is up, on that store's disk.
   // Errors: io, no_space, cancelled.
   virtual env::awaitable<result<>> add(std::string piece) = 0;
-  // Saves an entry that contains the whole state and makes all other entries obsolete. See add().
+  // Saves an entry that contains the whole state and replaces all entries that this job has
+  // read or added so far. See add().
   virtual env::awaitable<result<>> replace(std::string whole) = 0;
   // Returns the number of bytes added since replace(). The caller compacts when this grows large.
   virtual std::size_t loose_bytes() const = 0;
