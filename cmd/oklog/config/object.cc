@@ -276,6 +276,7 @@ void set_list_member(ordered_json& document, const ordered_json& form) {
 
 result<> apply_alert_form(ordered_json& document, const ordered_json& form,
                           const standing::receivers& receivers) {
+  TRY(standing::check_new_periods(json_text(form), json_text(document)));
   set_list_member(document, form);
   for (const std::string& key :
        config_keys("over more-than fewer-than new calc above below by for "

@@ -53,7 +53,7 @@ result<> read_working_hours(const ordered_json& document, alert_rule& rule) {
   read.text("zone", rule.zone);
   if (read.wrong()) return *read.wrong();
   for (const std::string& text : texts) {
-    const result<weekly_period> period = parse_weekly_period(text);
+    const result<weekly_period> period = parse_saved_period(text);
     if (!period) return invalid_key("during", period.error().what);
     rule.periods.push_back(*period);
   }

@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "oklog/base/ascii.h"
+#include "oklog/base/error_cause.h"
+#include "oklog/base/json.h"
 #include "oklog/base/text.h"
 #include "oklog/query/terminal.h"
 
@@ -65,12 +67,14 @@ struct period_reader {
 
   struct clock_time {
     int minute = -1;         // Negative if the text is invalid.
-    bool ambiguous = false;  // True for a time such as "5" or "5:30", which could mean 5 pm.
+    bool may_be_pm = false;  // True for a time such as "5" or "10:30", but not for "05" or "5am".
     bool has_suffix = false;
+    bool is_canonical = false;  // True if the time has the form HH:MM.
   };
   clock_time time() {
     const std::string_view hours = word(is_digit);
-    const std::string_view minutes = skip({":"}) ? word(is_digit) : "00";
+    const bool has_minutes = skip({":"});
+    const std::string_view minutes = has_minutes ? word(is_digit) : "00";
     if (hours.empty() || hours.size() > 2 || minutes.size() != 2) return {};
     int hour = parse_number<int>(hours).value_or(0);
     const int minute = parse_number<int>(minutes).value_or(0);
@@ -79,7 +83,8 @@ struct period_reader {
     if (has_suffix && (hour < 1 || hour > 12)) return {};
     if (has_suffix) hour = hour % 12 + (afternoon ? 12 : 0);
     if (minute > 59 || hour * 60 + minute > minutes_per_day) return {};
-    return {hour * 60 + minute, !has_suffix && hours.size() == 1 && hour > 0, has_suffix};
+    return {hour * 60 + minute, !has_suffix && hours[0] != '0' && hour <= 12, has_suffix,
+            has_minutes && hours.size() == 2};
   }
 };
 
@@ -88,9 +93,28 @@ std::string minute_of_day_text(int minute) {
   return two_digits(minute / 60) + ":" + two_digits(minute % 60);
 }
 
-}  // namespace
+// Returns the range that a user of the 12-hour clock may have meant, such as 14:00-18:00 for
+// "2pm-6". Returns "" if the 24-hour reading is the only plausible one, as it is for "9-5pm".
+std::string twelve_hour_reading(period_reader::clock_time begin, period_reader::clock_time end) {
+  constexpr int half_day = 12 * 60;
+  const auto range = [](int from, int to) {
+    return minute_of_day_text(from % minutes_per_day) + "-" +
+           minute_of_day_text((to - 1) % minutes_per_day + 1);
+  };
+  const bool has_suffix = begin.has_suffix || end.has_suffix;
+  const bool end_is_open =
+      end.may_be_pm && (has_suffix || (!end.is_canonical && begin.minute < 13 * 60));
+  if ((end.minute - begin.minute + minutes_per_day) % minutes_per_day > half_day) {
+    if (end_is_open) return range(begin.minute, end.minute + half_day);
+    if (begin.may_be_pm && end.has_suffix)
+      return range(begin.minute + half_day, end.minute + minutes_per_day);
+  }
+  // A range such as "1-5" means the afternoon at least as often as the night.
+  const bool is_early = begin.may_be_pm && begin.minute < 6 * 60 && end.minute < half_day;
+  return is_early && end_is_open ? range(begin.minute + half_day, end.minute + half_day) : "";
+}
 
-result<weekly_period> parse_weekly_period(std::string_view text) {
+result<weekly_period> read_weekly_period(std::string_view text, bool allows_ambiguity) {
   const auto refuse = [text](const std::string& reason) {
     return fail(errc::invalid, "\"" + excerpt(text) + "\" " + reason);
   };
@@ -118,11 +142,37 @@ result<weekly_period> parse_weekly_period(std::string_view text) {
   period.end_minute = end.minute == 0 ? minutes_per_day : end.minute;
   if (period.begin_minute == period.end_minute)
     return refuse("begins and ends at the same time. For a whole day, write 00:00-24:00");
-  // "9-5" is unlikely to mean twenty hours, and "1-5pm" is unlikely to begin at night.
-  const bool wraps = end.ambiguous && end.minute < begin.minute && begin.minute < 13 * 60;
-  if (wraps || (begin.ambiguous && end.has_suffix && begin.minute + 12 * 60 < end.minute))
-    return refuse("is ambiguous. Use the 24-hour clock with two digits, as in 09:00-17:00");
-  return period;
+  const std::string other = allows_ambiguity ? "" : twelve_hour_reading(begin, end);
+  if (other.empty()) return period;
+  return refuse("is ambiguous. Write the times as either " + other + " or " +
+                minute_of_day_text(period.begin_minute) + "-" +
+                minute_of_day_text(period.end_minute));
+}
+
+}  // namespace
+
+result<weekly_period> parse_weekly_period(std::string_view text) {
+  return read_weekly_period(text, false);
+}
+
+result<weekly_period> parse_saved_period(std::string_view text) {
+  return read_weekly_period(text, true);
+}
+
+result<> check_new_periods(std::string_view rule, std::string_view saved_rule) {
+  const json given = parse_json(rule);
+  const json saved = parse_json(saved_rule);
+  const auto read = [](const json& text) {
+    return parse_saved_period(text.is_string() ? text.get<std::string>() : "");
+  };
+  for (const json& text : list_in(given, "during")) {
+    const auto period = read(text);
+    const auto is_same = [&](const json& old) { return read(old) && *read(old) == *period; };
+    if (!period || std::ranges::any_of(list_in(saved, "during"), is_same)) continue;
+    const auto checked = parse_weekly_period(text.get<std::string>());
+    if (!checked) return invalid_key("during", checked.error().what);
+  }
+  return {};
 }
 
 std::string format_weekly_period(const weekly_period& period) {

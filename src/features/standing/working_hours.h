@@ -24,8 +24,13 @@ struct weekly_period {
   friend bool operator==(const weekly_period&, const weekly_period&) = default;
 };
 
-// Parses days, a range of times, or both, as in "Sat,Sun" or "mon-fri 9am-5pm". Error: invalid.
+// Parses days, a range of times, or both, as in "Sat,Sun" or "mon-fri 9am-5pm". Fails with
+// `invalid` if the text is malformed or has two plausible readings, as "2pm-6" does.
 result<weekly_period> parse_weekly_period(std::string_view text);
+// Like parse_weekly_period(), but reads every time without "am" or "pm" on the 24-hour clock.
+result<weekly_period> parse_saved_period(std::string_view text);
+// Rejects an ambiguous period in a rule's JSON, unless the saved rule already has the same hours.
+result<> check_new_periods(std::string_view rule, std::string_view saved_rule);
 // Returns the canonical form, which omits the days if the period applies to every day.
 std::string format_weekly_period(const weekly_period& period);
 

@@ -83,6 +83,7 @@ env::awaitable<result<document::edition>> alert_documents::write(const http::req
     const document::edition* const now = document_set().find(of);
     std::string before;
     if (now != nullptr && now->at == next.before) before = now->text;
+    CO_TRY(standing::check_new_periods(next.text, before));
     std::string author = by.who->name;
     if (author.empty()) author = auth_.ip_of(by);
     CO_TRY_LET(next.text, standing::complete_controls(next.text, before, author, env_.clock.now()));
