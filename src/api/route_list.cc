@@ -68,7 +68,7 @@ constexpr route_entry for_searches[] = {
      "Parses a search, and returns its terms, the equivalent query parameters and any warnings."},
     {get, "/store/why", read, stores,
      "from to search case q regex i invert and not list topic where extract log_format quick "
-     "older",
+     "older by",
      "Explains why a query found nothing, and suggests corrections."},
     {get, "/store/hours", read, stores, "from to",
      "Returns a digest for each hour of data, so that a program can reread only the hours that "

@@ -201,7 +201,13 @@ class config_planner {
     const std::string counted = calc.condition();
     if (!counted.empty()) warn_of_calc_condition(change, counted);
     const bool in_time = cluster_.by.environment().clock.boot() < probing_end_;
-    if (!changes || question.empty() || !in_time) co_return;
+    if (!changes || !in_time) co_return;
+    const std::string fields =
+        change.before.kind->document == "alert" ? text_in(document, "by") : "";
+    const std::string grouping =
+        co_await warning_about_grouping(cluster_.by, cluster_.node, question, fields);
+    if (!grouping.empty()) (void)say("config", change.title() + ": " + grouping, exit_done);
+    if (question.empty()) co_return;
     const std::string warning =
         co_await warning_from_lines(cluster_.by, cluster_.node, question, counted);
     if (!warning.empty()) (void)say("config", change.title() + ": " + warning, exit_done);

@@ -372,6 +372,9 @@ env::awaitable<int> add_alert(http::client by, std::string node, std::string nam
       co_return say_alert(old.error().what, exit_error);
     }
   }
+  const std::string checked = rule.question + (rule.list.empty() ? "" : "&list=" + rule.list);
+  const std::string grouping_warning = co_await warning_about_grouping(by, node, checked, rule.by);
+  if (!grouping_warning.empty()) (void)say_alert(grouping_warning, exit_done);
   const auto written = co_await write_rule(by, node, title, standing::to_json(rule), before);
   if (!written && written.error().code == errc::conflict && !replace) {
     co_return say_alert("an alert named " + name + " already exists. Add -replace to change it",

@@ -120,6 +120,23 @@ env::awaitable<std::string> warning_from_lines(http::client by, std::string node
   co_return co_await warning_if_unmatched(by, node, question, subject);
 }
 
+env::awaitable<std::string> warning_about_grouping(http::client client, std::string node,
+                                                   std::string question, std::string fields) {
+  if (fields.empty()) co_return "";
+  const std::string url =
+      node + "/store/why?older=1&by=" + http::percent_encode(fields) + "&" + question;
+  auto asking = api::call(client, api::get_request(url));
+  const auto body = co_await env::with_timeout(client.environment().loop, api::why_patience,
+                                               "a hint", std::move(asking));
+  const no_match_answer hint = body ? read_no_match(*body) : no_match_answer();
+  // An older node ignores `by`, and may report a mistake in the query instead.
+  if (hint.reasons.empty() || !hint.search.empty()) co_return "";
+  if (const std::string& code = hint.reasons[0].code; code != "no_group" && code != "no_field_seen")
+    co_return "";
+  co_return "warning: the alert may not work with -by " + shell_word(printable(fields)) + ": " +
+      hint.sentence();
+}
+
 env::awaitable<result<>> require_log_formats(http::client by, std::string node) {
   // A team may not list the formats, so any other error is left to the request that follows.
   const std::string kind = "format";

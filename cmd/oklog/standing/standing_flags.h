@@ -44,6 +44,11 @@ output::settings read_settings(const std::vector<std::string>& set);
 env::awaitable<std::string> warning_from_lines(http::client by, std::string node,
                                                std::string question, std::string calc_condition);
 
+// Returns a warning if the query matches recent lines, but none of them has one of the `fields` of
+// an alert's -by. Returns "" otherwise, or if the node does not respond soon.
+env::awaitable<std::string> warning_about_grouping(http::client client, std::string node,
+                                                   std::string question, std::string fields);
+
 // Calls api::write_document() for an alert or output. Rejects search=, mutes, reminders and timed
 // pauses if the node is so old that it would ignore them (rule K30). An alert keeps its mutes
 // unless `text` has "mutes", but it loses its reminders unless `text` has "repeat".

@@ -18,9 +18,10 @@ struct reason_wording {
   std::string_view text;
 };
 // The web UI translates these messages by their codes (ui/src/words/said_zh.ts).
-constexpr std::array<reason_wording, 21> reason_wordings{{
+constexpr std::array<reason_wording, 22> reason_wordings{{
     {"no_field", "none of the searched lines has the field {name}"},
     {"no_field_seen", "none of the sampled lines has the field {name}"},
+    {"no_group", "none of the matching lines has a value for the field {name}"},
     {"near", "a field or label with a similar name exists: {name}"},
     {"elsewhere", "this value occurs in the field {name}"},
     {"hidden",

@@ -3,6 +3,7 @@
 #include <array>
 #include <cstdio>
 #include <map>
+#include <tuple>
 
 #include "oklog/base/ascii.h"
 #include "oklog/base/edit_distance.h"
@@ -54,7 +55,7 @@ nearness nearness_of(std::string_view typed, std::string_view name) {
   return shares ? nearness::shares_words : nearness::far;
 }
 
-// Returns similar names, with the most similar first.
+// Returns the other names that occur, with the most similar first.
 std::multimap<nearness, std::string> names_near(const search_term& condition, some_lines lines,
                                                 const std::vector<std::string>& label_names) {
   const std::string typed = field_name(condition.name).name();
@@ -85,7 +86,7 @@ std::multimap<nearness, std::string> names_near(const search_term& condition, so
   }
   std::multimap<nearness, std::string> near;
   for (const auto& [name, how] : names) {
-    if (how != nearness::far && name != condition.name) near.emplace(how, name);
+    if (name != condition.name) near.emplace(how, name);
   }
   return near;
 }
@@ -202,7 +203,7 @@ repairs repairs_of_name(const search_term& condition, const no_match_reason& mis
   const likelihood is = prose ? likelihood::probable : likelihood::certain;
   repairs out;
   for (const auto& [how, name] : names_near(condition, lines, label_names)) {
-    if (out.size() == near_names_max) break;
+    if (out.size() == near_names_max || how == nearness::far) break;
     const char* const code = how == nearness::has_value ? "elsewhere" : "near";
     repair one{{missing, reason(code, {{"name", name}})}, with_field_name(condition, name), is};
     if (const auto bound = repair_of_bound(condition, name, lines); bound && !bound->text.empty()) {
@@ -212,6 +213,25 @@ repairs repairs_of_name(const search_term& condition, const no_match_reason& mis
   }
   out.push_back({{missing}, "", is});
   return out;
+}
+
+std::vector<std::string> similar_names(const std::string& typed, some_lines lines) {
+  search_term term;
+  term.name = typed;
+  const std::string folded = fold_ascii(field_name(typed).name());
+  std::vector<std::tuple<nearness, std::size_t, std::string>> ranked;
+  for (const auto& [how, name] : names_near(term, lines, {std::string(service_name_label)})) {
+    const std::string other = fold_ascii(name);
+    const bool shares_start = std::min(folded.size(), other.size()) > 2 &&
+                              (other.starts_with(folded) || folded.starts_with(other));
+    if (how != nearness::far || shares_start) ranked.emplace_back(how, name.size(), name);
+  }
+  std::ranges::sort(ranked);
+  std::vector<std::string> names;
+  for (const auto& [how, size, name] : ranked) {
+    if (how == std::get<0>(ranked[0]) && names.size() < near_names_max) names.push_back(name);
+  }
+  return names;
 }
 
 repairs repairs_by_label(const std::string& word, const probed_line& line) {

@@ -8,6 +8,7 @@
 #include "oklog/base/ascii.h"
 #include "oklog/base/percent.h"
 #include "oklog/base/text.h"
+#include "oklog/query/line_groups.h"
 #include "oklog/record/pushed_labels.h"
 #include "query/diagnosis/evidence.h"
 #include "query/search/syntax.h"
@@ -154,6 +155,7 @@ class examiner {
         has_case_(may_differ_in_case(asked, quick_)),
         tries_older_(only_named(asked, {"older"}) == parameters{{"older", "1"}}),
         topics_(only_named(asked, {"topic"})),
+        grouping_(only_named(asked, {"by"})),
         known_(
             only_named(asked, {"from", "to", "topic", "extract", "i", "audit", format_parameter}),
             formats) {}
@@ -162,6 +164,7 @@ class examiner {
 
   // The result is final only if this call requests no further probe (see evidence::wanted()).
   no_match_answer explain() {
+    if (!grouping_.empty()) return explain_grouping(grouping_.front().second);
     examine_topics();
     no_match_answer answer = corrected();
     if (answer.matches || !tries_older_) return answer;
@@ -174,6 +177,31 @@ class examiner {
   }
 
  private:
+  // Reports the fields in `names` for which no matching line has a value.
+  no_match_answer explain_grouping(const std::string& names) {
+    constexpr std::size_t sampled_lines = 200;
+    parameters asked = question_.as_typed;
+    if (known_.probe(asked, sampled_lines).lines.empty() && tries_older_)
+      asked.emplace_back("from", "24h");
+    const some_lines lines = known_.probe(asked, sampled_lines).lines;
+    no_match_answer answer;
+    for (const std::string& name : combined_fields(names)) {
+      // A bare name would also match a JSON object, which has no value to group by.
+      const std::string has_value = term_of_condition({name, "~", "^"});
+      if (lines.empty() || name == pattern_field || known_.has_seen(has_value, question_.as_typed))
+        continue;
+      parameters with_value = asked;
+      with_value.emplace_back("search", has_value);
+      const probe_result& found = known_.probe(std::move(with_value), 1);
+      if (!found.lines.empty()) continue;
+      answer.reasons.push_back(
+          reason(found.searched_all ? "no_group" : "no_field_seen", {{"name", name}}));
+      const std::string similar = join_with(similar_names(name, lines), ", ");
+      if (!similar.empty()) answer.reasons.push_back(reason("near", {{"name", similar}}));
+    }
+    return answer;
+  }
+
   // If the topics have no lines in the range, they become a condition that can be corrected.
   void examine_topics() {
     if (topics_.empty() || has_topics_) return;
@@ -353,6 +381,7 @@ class examiner {
   const bool has_case_;  // True if some word is matched case-sensitively.
   const bool tries_older_;
   const parameters topics_;
+  const parameters grouping_;
   bool has_topics_ = false;  // True if the topics have become a condition.
   evidence known_;
   std::map<std::string, std::optional<repair>> settled_;

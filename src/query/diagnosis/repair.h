@@ -57,6 +57,8 @@ repairs repairs_of_field(const search_term& condition, some_lines lines);
 // Use this if no line is known to have the field, for the reason `missing`. `lines` is any sample.
 repairs repairs_of_name(const search_term& condition, const no_match_reason& missing,
                         some_lines lines, const std::vector<std::string>& label_names);
+// Returns up to three names of fields and labels in `lines` that most resemble `typed`.
+std::vector<std::string> similar_names(const std::string& typed, some_lines lines);
 // Suggests a condition if the word is the line's topic or the value of one of its labels.
 repairs repairs_by_label(const std::string& word, const probed_line& line);
 

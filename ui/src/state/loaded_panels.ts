@@ -11,6 +11,7 @@ import type { LogRecord } from "../node/record.ts";
 import type { Notice } from "../node/said.ts";
 import type { DocumentVersion, Kind } from "../node/standing.ts";
 import { askWarnings } from "../node/warnings.ts";
+import { askWhy } from "../node/why.ts";
 import { ask } from "../search/ask.ts";
 import type { Range } from "../search/range.ts";
 import type { Search } from "../search/search.ts";
@@ -79,6 +80,24 @@ export function useJudged(question: string, rule: Rule, by: string, shown: Range
   };
   const last: Judging | undefined = useLoaded(load, [question, JSON.stringify(rule), by, shown.from, shown.to]);
   return last ?? { done: false };
+}
+
+// Reports the fields in `by` that no matching line has, each followed by similar names if there are any.
+export function useGroupingWarnings(question: string, by: string, shown: Range): Notice[] {
+  const load = async (stale: AbortSignal, show: (interim: Notice[]) => void): Promise<Notice[]> => {
+    show([]);
+    if (!by) return [];
+    await sleep(typingPauseMs, stale);
+    const p = new URLSearchParams(question);
+    p.delete("window");
+    p.set("by", by);
+    p.set("from", new Date(shown.from).toISOString());
+    p.set("to", new Date(shown.to).toISOString());
+    const { reasons, search } = await askWhy(`../store/why?${p.toString()}`, stale);
+    // An older node ignores `by`, and may report a mistake in the query instead.
+    return !search && ["no_group", "no_field_seen"].includes(reasons[0]?.code ?? "") ? reasons : [];
+  };
+  return useLoaded(load, [question, by, shown.from, shown.to]) ?? [];
 }
 
 export const useWarnings = (question: string) => useLoaded((stale) => askWarnings(question, stale), [question]);

@@ -107,6 +107,7 @@ export const standingZh: Record<string, string> = {
   "With fewer lines in a window, the alert neither fires nor resolves.": "窗口内行数不足时，告警既不触发也不恢复。",
   "Working hours": "工作时段",
   "Mon-Fri 08:00-20:00 (optional, one period per line)": "Mon-Fri 08:00-20:00（可选，每行一个时段）",
+  "The alert may not work with this grouping: {reasons}": "告警可能无法按此分组工作：{reasons}",
   "This preview ignores the working hours.": "此预览不考虑工作时段。",
   "with at least {lines}": "至少 {lines}",
   "during {hours} ({zone})": "时段 {hours}（{zone}）",

@@ -5,7 +5,7 @@ import { text, texts } from "../../node/json.ts";
 import { said } from "../../node/said.ts";
 import type { Range } from "../../search/range.ts";
 import { ruleOf } from "../../standing/rule.ts";
-import { useJudged } from "../../state/loaded_panels.ts";
+import { useGroupingWarnings, useJudged } from "../../state/loaded_panels.ts";
 import { lasting } from "../../words/quantities.ts";
 import { number, t } from "../../words/words.ts";
 import { Chart } from "./chart.tsx";
@@ -18,6 +18,7 @@ interface PreviewProps {
 export function Preview({ document, shown }: PreviewProps): JSX.Element {
   const rule = ruleOf(document);
   const { judged, done, refusal } = useJudged(text(document, "question"), rule, text(document, "by"), shown);
+  const warnings = useGroupingWarnings(text(document, "question"), text(document, "by"), shown);
   if (refusal) return <div class="preview"><p class="error" role="status">{said(refusal)}</p></div>;
   if (!judged) return <div class="preview">{t("counting …")}</div>;
   const time = lasting((judged.width * judged.lines.length) / 1000);
@@ -27,6 +28,11 @@ export function Preview({ document, shown }: PreviewProps): JSX.Element {
       <p role="status">
         {done ? (rule.more ?? rule.fewer) !== undefined && wouldHave(judged.times, time) : t("counting …")}
       </p>
+      {warnings.length > 0 && (
+        <p class="error" role="status">
+          {t("The alert may not work with this grouping: {reasons}", { reasons: warnings.map((one) => said(one)).join("; ") })}
+        </p>
+      )}
       {texts(document, "during").length > 0 && <small>{t("This preview ignores the working hours.")}</small>}
     </div>
   );
