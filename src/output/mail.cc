@@ -11,6 +11,7 @@
 #include "oklog/query/terminal.h"
 #include "output/kinds.h"
 #include "output/mail_message.h"
+#include "output/notify_text.h"
 #include "output/smtp.h"
 
 namespace oklog::output {
@@ -118,6 +119,13 @@ result<mail_envelope> read_mail_envelope(std::string_view address, const setting
               "smtp.from=oklog@example.com");
 }
 
+// The enhanced status codes 5.2.3 and 5.3.4 also mean that a message is too large (RFC 3463).
+bool rejects_size(const smtp_reply& reply) {
+  return reply.code == 552 ||
+         (reply.code >= 500 && !reply.lines.empty() &&
+          (reply.lines[0].starts_with("5.2.3 ") || reply.lines[0].starts_with("5.3.4 ")));
+}
+
 class mailer final : public notifier {
  public:
   mailer(env::environment env, smtp_options options, mail_envelope envelope)
@@ -136,6 +144,8 @@ class mailer final : public notifier {
     std::string accepted;              // The server's reply, if any recipient accepted the message.
     std::string rejected;              // The permanent rejections.
     std::string deferred;              // The temporary rejections from the last attempt.
+    std::optional<notice> shorter = {};  // Replaces a notice that was rejected as too large.
+    bool was_shortened = false;          // True if the last attempt ended with such a rejection.
   };
 
   env::awaitable<result<>> attempt(smtp_session& session, const notice& n, delivery& d);
@@ -158,11 +168,15 @@ env::awaitable<result<std::string>> mailer::send(std::vector<notice> all) {
       unfinished_[key] = {env_.clock.now(), envelope_.to, "", "", ""};
     }
     delivery& d = unfinished_[key];
-    smtp_session session(env_, options_);
-    auto sending = attempt(session, n, d);
-    const result<> sent =
-        co_await env::with_timeout(env_.loop, mail_session_wait, "sending", std::move(sending));
-    co_await session.quit();
+    result<> sent;
+    do {
+      d.was_shortened = false;
+      smtp_session session(env_, options_);
+      auto sending = attempt(session, n, d);
+      sent =
+          co_await env::with_timeout(env_.loop, mail_session_wait, "sending", std::move(sending));
+      co_await session.quit();
+    } while (d.was_shortened);
     if (sent) {
       outcome = verdict(n, d);
     } else {
@@ -179,13 +193,21 @@ env::awaitable<result<>> mailer::attempt(smtp_session& session, const notice& n,
   const std::uint64_t announced = session.size_max();
   const std::size_t limit =
       announced > 0 && announced < mail_bytes_max ? announced : mail_bytes_max;
-  const std::string message = mail_message(n, envelope_, d.date, limit);
+  const notice current = d.shorter.value_or(n);
+  const std::string message = mail_message(current, envelope_, d.date, limit);
   if (message.size() > limit) {
     co_return fail(errc::conflict, "the message was not sent, because it exceeds the limit of " +
                                        std::to_string(limit) + " bytes even without log lines");
   }
   CO_TRY_LET(const std::vector<smtp_reply> replies,
              co_await session.send(envelope_.from, d.waiting, message));
+  if (std::ranges::any_of(replies, rejects_size)) {
+    const auto size = [&](const notice& cut) {
+      return mail_message(cut, envelope_, d.date, limit).size();
+    };
+    d.shorter = halved(current, size);
+    d.was_shortened = size(*d.shorter) < message.size();
+  }
   const std::vector<std::string> tried = std::move(d.waiting);
   d.waiting.clear();
   d.deferred.clear();
@@ -194,7 +216,7 @@ env::awaitable<result<>> mailer::attempt(smtp_session& session, const notice& n,
       d.accepted = replies[i].text();
       continue;
     }
-    const bool permanent = replies[i].code >= 500;
+    const bool permanent = replies[i].code >= 500 && !(d.was_shortened && rejects_size(replies[i]));
     if (!permanent) d.waiting.push_back(tried[i]);
     std::string& list = permanent ? d.rejected : d.deferred;
     list.append(list.empty() ? "" : ", ").append(tried[i]);

@@ -9,6 +9,7 @@
 #include "oklog/base/text.h"
 #include "oklog/query/grouping.h"
 #include "oklog/query/terminal.h"
+#include "output/notify_text.h"
 
 namespace oklog::output {
 namespace {
@@ -123,7 +124,8 @@ std::string mail_message(const notice& n, const mail_envelope& envelope, wall_ti
   if (!n.link.empty()) summary += "\n" + n.link + "\n";
   const std::string head = mail_headers(n, envelope, date) + quoted_printable(summary);
   std::string quoted;
-  if (n.fires) quoted = mail_section(n.of_shapes ? "New patterns:" : "Matching lines:", n.lines);
+  if (n.fires)
+    quoted = mail_section(n.of_shapes ? "New patterns:" : "Matching lines:", quoted_lines(n));
   quoted += mail_section("What changed:", n.changes);
   std::string message = head + quoted_printable(quoted);
   for (std::size_t kept = quoted.size(); message.size() > bytes_max && kept > 0;) {

@@ -125,7 +125,7 @@ ordered_json alert_json_of(const notice& n, const settings& how, wall_time now) 
   j["annotations"]["summary"] = headline(firing);
   if (n.replaced) j["annotations"]["replaced"] = "The rule was replaced.";
   if (!n.reason.empty()) j["annotations"]["reason"] = n.reason;
-  if (!n.lines.empty()) j["annotations"]["lines"] = printable_text(joined_lines(n.lines));
+  if (!n.lines.empty()) j["annotations"]["lines"] = printable_text(joined_lines(quoted_lines(n)));
   if (!n.changes.empty()) j["annotations"]["changes"] = joined_lines(n.changes);
   if (!n.link.empty()) j["generatorURL"] = n.link;
   j["startsAt"] = format_rfc3339(n.since);
@@ -141,9 +141,12 @@ class alertmanager final : public http_notifier {
   std::size_t at_once() const override { return alerts_per_request; }
   bool needs_repeats() const override { return true; }
   env::awaitable<result<std::string>> send(std::vector<notice> all) override {
-    ordered_json alerts = ordered_json::array();
-    for (const notice& n : all) alerts.push_back(alert_json_of(n, how_, environment().clock.now()));
-    return post(json_text(alerts));
+    const auto body = [this, now = environment().clock.now()](const std::vector<notice>& notices) {
+      ordered_json alerts = ordered_json::array();
+      for (const notice& n : notices) alerts.push_back(alert_json_of(n, how_, now));
+      return json_text(alerts);
+    };
+    return post_notices(std::move(all), body, {});
   }
 
  private:

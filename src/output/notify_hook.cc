@@ -161,9 +161,10 @@ http::header_list hook::headers_of(const notice& n) const {
 }
 
 env::awaitable<result<std::string>> hook::send(std::vector<notice> all) {
+  const body_writer body = [this](const std::vector<notice>& one) { return body_of(one[0]); };
   std::string response;
   for (const notice& n : all) {
-    auto posting = post(body_of(n), headers_of(n));
+    auto posting = post_notices(std::vector<notice>(1, n), body, headers_of(n));
     CO_TRY_LET(response, co_await std::move(posting));
   }
   co_return response;

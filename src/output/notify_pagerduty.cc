@@ -79,7 +79,7 @@ std::string pagerduty::trigger_event(const notice& n) const {
   ordered_json details = {{"condition", n.condition}, {"count", n.count}};
   if (!n.field.empty()) details["by"][n.field] = n.value;
   if (!n.entry.empty()) details["entry"] = n.entry;
-  if (!n.lines.empty()) details["lines"] = lines_for_details(n.lines);
+  if (!n.lines.empty()) details["lines"] = lines_for_details(quoted_lines(n));
   if (!n.changes.empty()) details["changes"] = lines_for_details(n.changes);
   j["payload"]["custom_details"] = std::move(details);
   if (!n.link.empty()) j["links"][0] = {{"href", n.link}, {"text", "Show the lines"}};
@@ -100,8 +100,9 @@ env::awaitable<result<std::string>> pagerduty::send_one(const notice& n) {
     const auto fits = [this](const notice& cut) {
       return trigger_event(cut).size() <= pagerduty_body_bytes_max;
     };
-    std::string body = trigger_event(shortened_until(n, fits));
-    auto triggering = post(std::move(body));
+    const body_writer body = [this](const auto& one) { return trigger_event(one[0]); };
+    auto triggering =
+        post_notices(std::vector<notice>(1, shortened_until(n, fits)), body, http::header_list());
     auto triggered = co_await std::move(triggering);
     if (!triggered || !n.test) co_return triggered;
   }

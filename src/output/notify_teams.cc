@@ -55,9 +55,10 @@ class teams_workflow final : public http_notifier {
 };
 
 env::awaitable<result<std::string>> teams_workflow::send(std::vector<notice> all) {
+  const body_writer body = [](const std::vector<notice>& one) { return body_of(one[0]); };
   std::string response;
   for (const notice& n : all) {
-    auto posting = post(body_of(n));
+    auto posting = post_notices(std::vector<notice>(1, n), body, http::header_list());
     CO_TRY_LET(response, co_await std::move(posting));
   }
   co_return response;
@@ -69,7 +70,7 @@ ordered_json teams_message(const notice& n) {
   const char* const colour = n.test ? "Default" : n.fires ? "Attention" : "Good";
   ordered_json body = ordered_json::array();
   body.push_back(card_paragraph(headline(n), {{"weight", "Bolder"}, {"color", colour}}));
-  if (n.fires) add_card_lines(body, n.lines);
+  if (n.fires) add_card_lines(body, quoted_lines(n));
   if (!n.changes.empty()) body.push_back(card_paragraph("What changed:", {{"weight", "Bolder"}}));
   add_card_lines(body, n.changes);
   ordered_json card;

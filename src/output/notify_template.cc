@@ -4,6 +4,7 @@
 #include <array>
 #include <optional>
 
+#include "oklog/base/ascii.h"
 #include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
 #include "oklog/base/percent.h"
@@ -26,7 +27,8 @@ struct template_placeholder {
 };
 
 const std::array place_holders{
-    template_placeholder{"title", [](const notice& n) { return without_mentions(headline(n)); }},
+    template_placeholder{"title",
+                         [](const notice& n) { return without_mentions(chat_headline(n)); }},
     template_placeholder{"text", [](const notice& n) { return without_mentions(full_text(n)); }},
     template_placeholder{"name", notice_name},
     template_placeholder{
@@ -215,6 +217,8 @@ result<> check_template(const std::string& text, const settings& how) {
 std::string fill_template(const std::string& text, body_format format, const notice& n,
                           bool to_chat) {
   const auto parts = parse_template(text);
+  const bool is_telegram_html =
+      to_chat && text.find("parse_mode") != text.npos && fold_ascii(text).find("html") != text.npos;
   std::string body;
   for (const template_part& part : parts.value()) {
     if (part.is_literal()) {
@@ -222,9 +226,16 @@ std::string fill_template(const std::string& text, body_format format, const not
       continue;
     }
     // Removing a colour code can reveal a mention, so that has to come first.
-    std::string value =
-        format == body_format::markup ? printable_text(part.value(n)) : part.value(n);
-    value = escaped_for_body(format, to_chat ? without_mentions(value) : value);
+    std::string value = part.value(n);
+    const std::string_view name = part.holder != nullptr ? part.holder->name : "";
+    if (name == "lines" && (to_chat || format == body_format::text))
+      value = joined_lines(quoted_lines(n));
+    if (format == body_format::markup) value = printable_text(value);
+    const bool is_logged = name.empty() || name == "value" || name == "entry" || name == "lines";
+    if (to_chat && is_logged) value = without_links(std::move(value));
+    if (is_telegram_html) value = escaped_for_body(body_format::markup, without_mentions(value));
+    if (to_chat && !is_telegram_html) value = without_mentions(value);
+    value = escaped_for_body(format, value);
     // A comment must not contain "--".
     const bool in_comment = format == body_format::markup && ends_in_xml_comment(body);
     body += in_comment ? replace_each(value, "-", "&#45;") : value;

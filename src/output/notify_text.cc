@@ -32,16 +32,29 @@ std::string plain_rule_name(const notice& n) {
   return n.rule.substr(0, n.test ? n.rule.find(test_name_suffix) : n.rule.npos);
 }
 
-std::string headline_value(std::string_view value) {
-  return cut_with_ellipsis(printable(value), headline_value_bytes_max);
+// An underscore within a word is not markup.
+bool has_chat_markup(std::string_view text) {
+  for (std::size_t at = text.find('_'); at != text.npos; at = text.find('_', at + 1)) {
+    if (at == 0 || !is_alphanumeric(text[at - 1])) return true;
+  }
+  return text.find_first_of("[]<>*~`|\\") != text.npos || text.find("://") != text.npos ||
+         text.find("www.") != text.npos;
+}
+
+// Chat services show inline code literally, so a value that could be markup becomes inline code.
+std::string headline_value(std::string_view value, bool for_chat) {
+  std::string text = cut_with_ellipsis(printable(value), headline_value_bytes_max);
+  if (!for_chat || !has_chat_markup(text)) return text;
+  return "`" + without_links(replace_each(std::move(text), "`", "'")) + "`";
 }
 
 // Returns text such as ", host web1" or ", entry 1.2.3.4, host web1".
-std::string about_whom(const notice& n) {
-  std::string entry = n.entry.empty() ? "" : ", entry " + headline_value(n.entry);
+std::string about_whom(const notice& n, bool for_chat) {
+  std::string entry = n.entry.empty() ? "" : ", entry " + headline_value(n.entry, for_chat);
   if (n.field.empty() || !n.problem.empty()) return entry;
   for (const auto& [field, value] : split_combined(n.field, n.value)) {
-    entry.append(", ").append(field).append(" ").append(headline_value(value.value_or("(none)")));
+    entry.append(", ").append(field).append(" ");
+    entry += headline_value(value.value_or("(none)"), for_chat);
   }
   return entry;
 }
@@ -82,8 +95,8 @@ std::string as_code_block(const std::vector<std::string>& lines) {
   return "\n```" + replace_each(std::move(text), "```", "'''") + "\n```";
 }
 
-std::string whole_headline(const notice& n) {
-  const std::string who = plain_rule_name(n) + about_whom(n);
+std::string whole_headline(const notice& n, bool for_chat) {
+  const std::string who = plain_rule_name(n) + about_whom(n, for_chat);
   const char* const state = n.test ? "Test: " : n.reminder ? "Still firing: " : "Firing: ";
   if (n.fires) return state + who + ": " + why_firing(n);
   if (n.replaced) return "Resolved: " + who + ": the rule was replaced";
@@ -94,6 +107,16 @@ std::string whole_headline(const notice& n) {
   if (n.problem == "excess")
     return "Resolved: " + who + ": the rule is within its limits again" + after;
   return "Resolved: " + who + after;
+}
+
+// Truncates a text. If that would remove a quote's match, the text before the match is cut instead.
+std::string cut_around_match(std::string text, std::size_t bytes_max) {
+  const std::size_t match = text.find(match_mark);
+  if (match != text.npos && match > bytes_max / 3) {
+    const std::size_t excess = std::min(text.size() - bytes_max, match - bytes_max / 3);
+    text = cut_with_ellipsis(text.substr(0, match), match - excess) + text.substr(match);
+  }
+  return cut_with_ellipsis(std::move(text), bytes_max);
 }
 
 // Removes the least important part of the notice. Returns false if nothing more can be removed.
@@ -111,15 +134,17 @@ bool shorten_once(notice& n) {
   }
   std::vector<std::string*> texts{&n.value, &n.entry};
   for (std::string& line : n.lines) texts.push_back(&line);
+  for (std::string& quote : n.quotes) texts.push_back(&quote);
   for (auto& field : n.fields) texts.push_back(&field.second);
   std::string& longest = *std::ranges::max(texts, {}, [](auto* text) { return text->size(); });
   if (longest.size() > shortened_bytes_min) {
-    longest = cut_with_ellipsis(longest, longest.size() * 3 / 4);
+    longest = cut_around_match(longest, longest.size() * 3 / 4);
     return true;
   }
   if (n.lines.empty()) return false;
   // Drop the oldest line or the last pattern.
   n.lines.erase(n.of_shapes ? n.lines.end() - 1 : n.lines.begin());
+  if (!n.quotes.empty() && !n.of_shapes) n.quotes.erase(n.quotes.begin());
   return true;
 }
 
@@ -134,12 +159,24 @@ std::string notice_id(const notice& n) {
 }
 
 std::string headline(const notice& n) {
-  return cut_with_ellipsis(whole_headline(n), headline_bytes_max);
+  return cut_with_ellipsis(whole_headline(n, false), headline_bytes_max);
+}
+
+std::string chat_headline(const notice& n) {
+  return cut_with_ellipsis(whole_headline(n, true), headline_bytes_max);
+}
+
+std::vector<std::string> quoted_lines(const notice& n) {
+  std::vector<std::string> lines = n.lines;
+  for (std::size_t i = 0; i < lines.size() && i < n.quotes.size(); ++i) {
+    if (!n.quotes[i].empty()) lines[i] = replace_each(n.quotes[i], {&match_mark, 1}, "");
+  }
+  return lines;
 }
 
 std::string full_text(const notice& n) {
-  std::string text = headline(n);
-  if (n.fires && !n.lines.empty()) text += as_code_block(n.lines);
+  std::string text = chat_headline(n);
+  if (n.fires && !n.lines.empty()) text += as_code_block(quoted_lines(n));
   if (!n.changes.empty()) text += "\nWhat changed:" + as_code_block(n.changes);
   if (!n.link.empty()) text += "\n" + n.link;
   return text;
@@ -154,6 +191,28 @@ notice shortened_until(const notice& whole, const std::function<bool(const notic
     } while (shorten_once(n));
   }
   return whole;
+}
+
+notice halved(const notice& whole, const std::function<std::size_t(const notice&)>& size) {
+  const std::size_t bytes_max = size(whole) / 2;
+  // The value and the entry identify the alert, so they are never shortened here.
+  const auto identified = [&whole](notice n) {
+    n.value = whole.value;
+    n.entry = whole.entry;
+    return n;
+  };
+  notice n = whole;
+  while (size(identified(n)) > bytes_max) {
+    // The newest line and the link are removed only if nothing else could be removed.
+    notice next = n;
+    const bool is_minimal = !shorten_once(next);
+    if (is_minimal) next.link.clear();
+    const bool is_costly = next.lines.empty() != n.lines.empty() || next.link != n.link;
+    if (is_costly && size(identified(n)) < size(whole)) break;
+    n = std::move(next);
+    if (is_minimal) break;
+  }
+  return identified(n);
 }
 
 std::string printable_text(std::string_view text) {
@@ -188,6 +247,11 @@ std::string without_mentions(std::string_view text) {
     if (names_user || std::ranges::any_of(mention_starts, begins_here)) out += zero_width_space;
   }
   return out;
+}
+
+std::string without_links(std::string text) {
+  text = replace_each(replace_each(std::move(text), "](", "]\u200b("), "][", "]\u200b[");
+  return replace_each(std::move(text), "<", "<\u200b");
 }
 
 std::string joined_lines(const std::vector<std::string>& lines) {

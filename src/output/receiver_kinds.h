@@ -3,6 +3,7 @@
 // Loop thread only.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -65,6 +66,10 @@ class http_notifier : public notifier {
   // Returns the status and the start of the response. The default Content-Type is JSON.
   env::awaitable<result<std::string>> post(std::string body, http::header_list headers);
   env::awaitable<result<std::string>> post(std::string body);
+  // Posts the notices, and posts shorter versions for as long as they are rejected as too large.
+  using body_writer = std::function<std::string(const std::vector<notice>&)>;
+  env::awaitable<result<std::string>> post_notices(std::vector<notice> all, body_writer body,
+                                                   http::header_list headers);
   const env::environment& environment() const { return env_; }
 
  private:
@@ -73,6 +78,7 @@ class http_notifier : public notifier {
   const std::string place_;
   const std::string if_denied_;
   external_client server_;
+  bool too_large_ = false;  // True if the last request may have been rejected for its size.
 };
 
 }  // namespace oklog::output

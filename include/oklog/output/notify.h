@@ -38,7 +38,11 @@ struct notice {
   std::map<std::string, std::string> fields;
   // Explains why the alert was resolved although its condition may still hold. Usually empty.
   std::string reason = {};
+  // The versions of `lines` that people read, by index. If a quote is missing or empty, the line
+  // itself is shown. A `match_mark` in a quote precedes the text that shortening must keep.
+  std::vector<std::string> quotes = {};
 };
+inline constexpr char match_mark = '\0';
 
 // Returns the names of the fields that a template uses as {{field.NAME}}.
 std::vector<std::string> template_fields(const std::string& body_template);

@@ -45,6 +45,7 @@ std::int64_t fired_ms(const alert_record& r) {
 std::size_t bytes_of_samples(const alert_samples& samples) {
   std::size_t bytes = 0;
   for (const std::string& line : samples.lines) bytes += line.size();
+  for (const auto& [id, quote] : samples.quotes) bytes += id.size() + quote.size();
   for (const auto& [name, value] : samples.fields) bytes += name.size() + value.size();
   return bytes;
 }
@@ -192,7 +193,10 @@ void alert_evaluator::keep_line(watched& w, const alert_match& m) {
   if (place == kept.line_ids.end() && m.fields != nullptr) kept.fields = *m.fields;
   kept.lines.insert(kept.lines.begin() + (place - kept.line_ids.begin()), sample_text(m.text));
   kept.line_ids.insert(place, m.id);
+  if (std::string quote = quoter_.quote(m.text, rule_, m.value); !quote.empty())
+    kept.quotes[format(m.id)] = std::move(quote);
   if (kept.lines.size() > alert_lines_max) {
+    if (!kept.quotes.empty()) kept.quotes.erase(format(kept.line_ids.front()));
     kept.lines.erase(kept.lines.begin());
     kept.line_ids.erase(kept.line_ids.begin());
   }

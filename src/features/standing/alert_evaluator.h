@@ -25,6 +25,7 @@
 
 #include "features/standing/alert_source.h"
 #include "features/standing/alert_window.h"
+#include "features/standing/sample_text.h"
 
 namespace oklog::standing {
 
@@ -177,6 +178,7 @@ class alert_evaluator final : public alert_source {
   std::unordered_map<std::string, watched> values_;
   std::map<alert_key, live_alert, std::less<>> alerts_;
   std::map<std::string, time_range_ms, std::less<>> seen_;
+  line_quoter quoter_;
   erased_ptr erased_;  // May be null.
   std::map<std::string, std::vector<ulid>, std::less<>> recent_;
   std::set<std::string> changed_recent_;

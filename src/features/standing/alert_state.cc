@@ -46,6 +46,7 @@ constexpr json_struct alert_record_json([](auto& f, auto& r) {
   f.optional("lines", r.lines);
   f.optional("missing", r.missing);
   f.optional("notified", r.notified);
+  f.optional("quotes", r.quotes);
   f.optional("reason", r.reason);
   f("resolved", r.resolved);
   f("since", r.since);
@@ -119,12 +120,16 @@ std::size_t alert_samples::drop_erased(const erased_records& list) {
     lines.erase(lines.begin() + static_cast<std::ptrdiff_t>(i));
     ids.erase(ids.begin() + static_cast<std::ptrdiff_t>(i));
   }
+  std::erase_if(quotes, [&ids](const auto& quote) {
+    return std::ranges::none_of(ids, [&](const ulid& id) { return format(id) == quote.first; });
+  });
   return before - lines.size();
 }
 
 void alert_record::merge(const alert_record& other) {
   const auto details = [](auto& r) {
-    return std::tie(r.count, r.lines, r.missing, r.line_ids, r.amount, r.fields, r.reason);
+    return std::tie(r.count, r.lines, r.missing, r.line_ids, r.amount, r.fields, r.reason,
+                    r.quotes);
   };
   if (turn == other.turn) {
     // Both nodes have the same value of `turn`. The earlier start time wins, and for the other

@@ -36,6 +36,8 @@ struct alert_samples {
   // The fields that the template uses, taken from the last of `lines`. A 0.4.0 node drops these
   // fields when it rewrites the state to erase a line.
   sample_fields fields = {};
+  // The results of line_quoter::quote() that are not empty, by the formatted ID of their line.
+  std::map<std::string, std::string> quotes = {};
 
   // Removes the lines and fields that come from erased records, and returns the number of lines
   // removed. If the IDs are missing, as in state saved by an older version, removes all lines.

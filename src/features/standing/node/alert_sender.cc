@@ -66,6 +66,10 @@ output::notice notice_of(const alert_identity& who, const standing::alert_rule& 
   }
   n.count = record.count;
   n.lines = record.lines;
+  for (const ulid& id : record.line_ids) {
+    const auto quote = record.quotes.find(format(id));
+    n.quotes.push_back(quote == record.quotes.end() ? "" : quote->second);
+  }
   n.fields = record.fields;
   n.missing = record.missing;
   // Alertmanager rejects an alert that ends before it starts, as it may after the clock is set
