@@ -98,9 +98,13 @@ TEST_CASE("K50: a store that takes minutes to copy is passed over if another sto
     const std::string time = format_rfc3339(nodes.client_env().clock.now() - hours * 1h);
     lines += R"({"time":")" + time + "\"}\n";
   }
-  const duration began = nodes.world.elapsed();
-  while (nodes.post(0, "/ingest/lines", lines) != 200) REQUIRE(nodes.world.elapsed() - began < 30s);
-  CHECK(nodes.world.elapsed() - began < 30s);
+  // Old lines also wait for half a minute for a store that does not confirm its mark (rule K27).
+  const duration deadline = nodes.world.elapsed() + 40s;
+  unsigned status = 0;
+  while (status != 200 && nodes.world.elapsed() < deadline) {
+    status = nodes.post(0, "/ingest/lines", lines);
+  }
+  CHECK(status == 200);
   CHECK((nodes.logged(0, "failed to replicate") || nodes.logged(1, "failed to replicate")));
   nodes.host(2).set_pool_delay(0s, 1ms);
 }

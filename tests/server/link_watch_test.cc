@@ -81,7 +81,7 @@ TEST_CASE("R11: the status agrees with a query that has just found a broken link
   whole_nodes nodes(3);
   start_named(nodes);
   cut_first_from_last(nodes);
-  REQUIRE(parse_json(nodes.get(0, "/store/histogram?from=1h"))["coverage"] == "partial");
+  REQUIRE(parse_json(nodes.get(0, "/store/histogram?from=1h"))["answer"]["coverage"] == "partial");
   nodes.world.run_for(2500ms);
   CHECK(verdict_at(nodes, 1)["coverage"] == "partial");
 }

@@ -41,11 +41,11 @@ TEST_CASE("K59: a node's first complete result uses the formats that were added 
 
   nodes.begin(2);
   json counted;
-  for (int i = 0; i < 500 && text_in(counted, "coverage") != "full"; ++i) {
+  for (int i = 0; i < 500 && text_in(member_in(counted, "answer"), "coverage") != "full"; ++i) {
     nodes.world.run_for(10ms);
     counted = parse_json(nodes.get(2, count_by_field));
   }
-  REQUIRE(counted["coverage"] == "full");
+  REQUIRE(counted["answer"]["coverage"] == "full");
   CHECK(counted["total"] == 1);
 }
 
@@ -62,8 +62,8 @@ TEST_CASE("K59: results that use fields are partial while a node cannot save the
   nodes.world.run_for(40s);
 
   const json counted = parse_json(nodes.get(2, count_by_field));
-  CHECK(counted["coverage"] == "partial");
-  CHECK_THAT(counted["missing"].dump(), Catch::Contains("custom log formats"));
+  CHECK(counted["answer"]["coverage"] == "partial");
+  CHECK_THAT(counted["answer"]["missing"].dump(), Catch::Contains("custom log formats"));
   CHECK(parse_json(nodes.get(2, "/-/status"))["answers"]["coverage"] == "partial");
 }
 

@@ -710,7 +710,8 @@ env::awaitable<result<>> storer::offer_while_in_service(std::string api, std::st
     (void)co_await answered.wait_for(offer_looks_every);
     stopped = co_await env::is_cancelled();
   }
-  const result<> outcome = taken.value_or(fail(errc::unavailable, "the store is no longer up"));
+  const char* const reason = stopped ? "the copy took too long" : "the store is no longer up";
+  const result<> outcome = taken.value_or(fail(errc::unavailable, reason));
   offering.stop();
   co_await offering.join();
   co_return outcome;
