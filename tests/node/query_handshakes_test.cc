@@ -38,6 +38,8 @@ TEST_CASE(
   certify(c, nodes);
   c.start_all();
   REQUIRE(c.all_see(nodes));
+  // A first query waits for the exchange of documents, whose handshakes are not the query's.
+  (void)c.get(1, query_target("q=match"));
   std::string lines;
   for (int i = 0; i < 8000; ++i) lines += (i % 4 == 0 ? "match\n" : "other\n");
   REQUIRE(c.send(0, lines));
