@@ -20,6 +20,8 @@ constexpr std::size_t places_max = 100'000;
 // The backlog is stored as a digest of the last possible hour, so that older versions can read the
 // set. The upper half of that digest is a version number.
 constexpr std::uint64_t backlog_hour = ulid::ms_max / window_ms;
+// The fallback start is stored in the same way, with the time in the upper half.
+constexpr std::uint64_t fallback_hour = backlog_hour - 1;
 
 hash128 newest_backlog(const sent_hour* hour) {
   if (hour == nullptr || hour->digests().empty()) return {0, ~0ULL};
@@ -171,9 +173,31 @@ backlog sent_set::last_backlog() const {
   return {static_cast<std::uint32_t>(both >> 32), static_cast<std::uint32_t>(both)};
 }
 
-void sent_set::forget_before(std::uint64_t hour) {
+void sent_set::set_fallback(const fallback_start& start) {
+  note_looked_at(fallback_hour, {start.ms, start.permanent ? 1U : 0U});
+}
+
+std::optional<fallback_start> sent_set::fallback() const {
+  const sent_hour* const hour = state_->find(fallback_hour);
+  if (hour == nullptr || hour->digests().empty()) return std::nullopt;
+  return fallback_start{std::ranges::min(hour->digests(), {}, &hash128::hi).hi,
+                        std::ranges::max(hour->digests(), {}, &hash128::lo).lo != 0};
+}
+
+void sent_set::forget_before(std::uint64_t hour,
+                             const std::function<bool(std::uint64_t)>& is_kept) {
   state_->last = nullptr;
-  state_->hours.erase(state_->hours.begin(), state_->hours.lower_bound(hour));
+  for (auto at = state_->hours.begin(); at != state_->hours.end() && at->first < hour;) {
+    at = is_kept && is_kept(at->first) ? std::next(at) : state_->hours.erase(at);
+  }
+}
+
+void sent_set::forget_ids(std::uint64_t hour) {
+  const sent_hour* const old = state_->find(hour);
+  if (old == nullptr || old->size() == 0) return;
+  sent_hour empty(hour);
+  for (const hash128& digest : old->digests()) empty.note_looked_at(digest);
+  state_->change(hour) = std::move(empty);
 }
 
 std::uint64_t sent_set::size() const {

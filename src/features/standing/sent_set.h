@@ -10,7 +10,9 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,6 +27,12 @@ namespace oklog::standing {
 // retention cutoff of its topics. Lines may be lost if a cutoff moves past its hour.
 using backlog = std::array<std::uint32_t, 2>;
 inline constexpr backlog no_backlog{~0U, ~0U};
+
+// The time from which an output sends lines because it could not find its position.
+struct fallback_start {
+  std::uint64_t ms = 0;
+  bool permanent = false;  // If false, the position may still be found.
+};
 
 class sent_set {
  public:
@@ -52,7 +60,13 @@ class sent_set {
   void set_backlog(const backlog& hours, sent_set& news);
   backlog last_backlog() const;
 
-  void forget_before(std::uint64_t hour);
+  void set_fallback(const fallback_start& start);
+  std::optional<fallback_start> fallback() const;
+
+  // Forgets all hours before `hour`, except for those that `is_kept` accepts.
+  void forget_before(std::uint64_t hour, const std::function<bool(std::uint64_t)>& is_kept = {});
+  // Forgets the hour's IDs, but keeps its digests.
+  void forget_ids(std::uint64_t hour);
   std::uint64_t size() const;  // The number of IDs.
   std::size_t memory() const;  // bytes, roughly
 

@@ -49,21 +49,16 @@ api::hour_digests cut_hours(const api::hour_digests& all, std::uint64_t first, s
   return some;
 }
 
-// Hashes the distinct partitions of each hour, starting at `floor`. This runs on the pool.
+// Hashes the distinct partitions of each hour, even before the cutoffs. This runs on the pool.
 std::vector<api::hour_digest> digest_hours(const std::vector<const store_catalogue*>& stores,
-                                           const std::vector<copy_digest>& objects,
-                                           std::uint64_t floor) {
+                                           const std::vector<copy_digest>& objects) {
   std::set<held_set> all;  // This is sorted by hour first.
   for (const store_catalogue* s : stores) {
     for (const catalogue_partition& p : s->partitions) {
-      if (p.where.window >= floor) {
-        all.insert(held_set_of({p.where, p.digest, p.labels.value_or(set_digest())}));
-      }
+      all.insert(held_set_of({p.where, p.digest, p.labels.value_or(set_digest())}));
     }
   }
-  for (const copy_digest& c : objects) {
-    if (c.where.window >= floor) all.insert(held_set_of(c));
-  }
+  for (const copy_digest& c : objects) all.insert(held_set_of(c));
   std::vector<api::hour_digest> hours;
   std::string bytes;
   for (auto at = all.begin(); at != all.end();) {
@@ -142,7 +137,7 @@ env::awaitable<void> hour_digest_cache::run(round& r) {
   topic_floors floors = final_floors(members_, who.roster, held);
   r.found.floor = floors.lowest();
   if (!floors.named().empty()) r.found.by_topic = std::move(floors);
-  const auto digest = [&] { r.found.hours = digest_hours(held, objects, r.found.floor); };
+  const auto digest = [&] { r.found.hours = digest_hours(held, objects); };
   co_await env::offload(env_.loop, digest);
 }
 

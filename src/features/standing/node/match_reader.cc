@@ -48,7 +48,7 @@ env::awaitable<result<match_reader::found>> match_reader::read(std::uint64_t fro
     if (cancelled) co_return fail(errc::cancelled, "stopped");
     if (!room) continue;
     const ulid before = next_;
-    const auto ended = co_await read_answer(to, all.covered);
+    const auto ended = co_await read_answer(to, all);
     if (ended && *ended) co_return std::move(all);
     if (!ended && next_ == before) co_return ended.error();
     all.at_once = false;
@@ -57,7 +57,7 @@ env::awaitable<result<match_reader::found>> match_reader::read(std::uint64_t fro
 }
 
 // Returns false if the response was abandoned because the output's queue stayed full.
-env::awaitable<result<bool>> match_reader::read_answer(ulid to, coverage& covered) {
+env::awaitable<result<bool>> match_reader::read_answer(ulid to, found& all) {
   query q = question_;
   q.from = next_;
   q.to = to;
@@ -68,12 +68,13 @@ env::awaitable<result<bool>> match_reader::read_answer(ulid to, coverage& covere
     if (!piece) break;
     if (piece->said) said = std::move(piece->said->covered);
     if (!piece->records) continue;
+    all.any = true;
     const ulid last = piece->records->max();
     const bool taken = co_await hand_on(std::move(*piece->records), answer_patience);
     if (!taken) co_return false;
     next_ = std::max(next_, after(last));
   }
-  covered.add(said);
+  all.covered.add(said);
   co_return true;
 }
 

@@ -23,6 +23,7 @@ class match_reader {
   struct found {
     coverage covered;
     bool at_once = true;  // True if read in one response, so `covered` describes the whole range.
+    bool any = false;     // True if the range has any matches.
   };
   // Reads [from_ms, to_ms], however slow the output is. If a response is cut off, resumes after the
   // last record that was passed on. Fails like ask_records() if an attempt makes no progress.
@@ -37,7 +38,7 @@ class match_reader {
   std::uint64_t at_ms() const { return next_.ms(); }
 
  private:
-  env::awaitable<result<bool>> read_answer(ulid to, coverage& covered);
+  env::awaitable<result<bool>> read_answer(ulid to, found& all);
 
   env::environment env_;
   std::string node_;

@@ -23,6 +23,11 @@ constexpr duration open_wait_min = std::chrono::seconds(30);
 constexpr duration open_wait_max = std::chrono::minutes(10);
 constexpr unsigned bounded_tries = 2;
 
+// Returns the seal which records that an expired hour had no matches when it had the seal `seal`.
+hash128 seal_of_empty_part(const hash128& seal) {
+  return {seal.hi, ~seal.lo};
+}
+
 }  // namespace
 
 hash128 seal_of_part(const hash128& digest, std::uint64_t from_ms, std::uint64_t to_ms,
@@ -40,6 +45,11 @@ matches::matches(env::environment env, reading what, transfer_progress& progress
       reader_(env, what_.node, what_.question, progress, to),
       late_(env, what_.node, what_.question, progress, to),
       live_from_ms_(what_.from_ms) {}
+
+void matches::skip_before(std::uint64_t from_ms, bool held_back) {
+  live_from_ms_ = what_.from_ms = std::max(what_.from_ms, from_ms);
+  holds_back_ = held_back;
+}
 
 std::uint64_t matches::now_ms() const {
   return static_cast<std::uint64_t>(std::max<std::int64_t>(0, unix_ms(env_.clock.now())));
@@ -134,19 +144,33 @@ env::awaitable<result<api::hour_digests>> matches::ask_for_digests() {
   digests_lack_.clear();
   if (all.covered.state == coverage_state::partial)
     digests_lack_ = gap_sentences(all.covered.missing);
-  // Hours before the retention cutoff of the query's topics are neither tracked nor read.
   if (all.by_topic) all.floor = lowest_floor(*all.by_topic, what_.question);
-  std::erase_if(all.hours, [&all](const api::hour_digest& h) { return h.hour < all.floor; });
-  progress_.forget_before(all.floor);
-  std::erase_if(open_, [&all](const auto& o) { return o.first < all.floor; });
+  if (!holds_back_) forget_expired(all);
   cutoffs_ = {all.floor, all.by_topic ? highest_floor(*all.by_topic, &what_.question) : all.floor};
-  report_expired();
+  if (!holds_back_) report_expired();
   unread_ = {(now_ms() - (state_.live ? 0 : hour_late_ms)) / window_ms};
   for (const api::hour_digest& h : all.hours) {
     if (is_news(part_of(h))) unread_.insert(h.hour);
   }
   update_unread();
   co_return std::move(all);
+}
+
+// Hours before the retention cutoff may still have lines, for example if old files were loaded
+// after the retention period was extended. The IDs of such an hour are kept until it has no matches
+// left.
+void matches::forget_expired(const api::hour_digests& all) {
+  const auto is_stored = [&all](std::uint64_t hour) {
+    return std::ranges::binary_search(all.hours, hour, {}, &api::hour_digest::hour);
+  };
+  std::erase_if(open_, [&](const auto& o) { return o.first < all.floor && !is_stored(o.first); });
+  if (all.covered.state != coverage_state::full || !progress_.is_open()) return;
+  progress_.forget_before(all.floor, is_stored);
+  for (const api::hour_digest& h : all.hours) {
+    if (h.hour >= all.floor) break;
+    if (progress_.was_looked_at(h.hour, seal_of_empty_part(part_of(h).seal)))
+      progress_.forget_ids(h.hour);
+  }
 }
 
 // The lines are gone, so neither their number nor whether they matched the query can be known.
@@ -167,6 +191,7 @@ void matches::report_expired() {
 }
 
 void matches::update_unread() {
+  if (holds_back_) return;
   const auto first_from = [this](std::uint64_t cutoff) {
     const auto first = unread_.lower_bound(cutoff);
     return static_cast<std::uint32_t>(first != unread_.end() ? *first : cutoff);
@@ -215,7 +240,7 @@ std::vector<matches::part> matches::parts_of_range(const api::hour_digests& all)
     const part p = part_of(h);
     if (p.from_ms > p.to_ms) continue;
     fill(p.from_ms);
-    at = p.to_ms + 1;
+    at = std::max(at, p.to_ms + 1);
     if (!is_over(p.hour) || is_news(p)) parts.push_back(p);
   }
   fill(*what_.to_ms + 1);
@@ -291,6 +316,9 @@ void matches::settle(const part& what, const match_reader::found& found) {
       bounded() ? found.covered.may_lack_lines() : found.covered.state == coverage_state::partial;
   if (found.at_once && !is_partial) {
     if (what.sealed) progress_.looked_at(what.hour, what.seal, to_.mark());
+    if (what.sealed && what.hour < cutoffs_[0] && !found.any &&
+        found.covered.state == coverage_state::full)
+      progress_.looked_at(what.hour, seal_of_empty_part(what.seal), to_.mark());
     open_.erase(what.hour);
     read_.insert(what.hour);
     // A slow output may read an hour after it has expired, which report_expired() must still see.

@@ -54,6 +54,9 @@ class matches {
   // any gaps. Returns `invalid` or `not_found` if the node rejects the query.
   env::awaitable<result<>> run();
   reading_state state() const;
+  // Skips the lines before `from_ms`. If they are only held back, the saved backlog stays as it is.
+  // REQUIRES: run() has not been called yet.
+  void skip_before(std::uint64_t from_ms, bool held_back);
 
  private:
   // A time range that covers part or all of one hour.
@@ -78,6 +81,7 @@ class matches {
   bool is_news(const part& p) const;
   std::vector<part> parts_of_range(const api::hour_digests& all) const;
 
+  void forget_expired(const api::hour_digests& all);
   void report_expired();
   void update_unread();
 
@@ -106,6 +110,7 @@ class matches {
   match_reader reader_;  // Reads stored records and the live stream.
   match_reader late_;    // Reads late lines while the stream is open.
   reading_state state_;
+  bool holds_back_ = false;
   std::set<std::uint64_t> read_;  // The hours that this process has read.
   std::map<std::uint64_t, open_hour> open_;
   std::array<std::uint64_t, 2> cutoffs_{};  // The lowest and highest cutoff of the query's topics.

@@ -169,8 +169,13 @@ void standing_feature::start(env::task_group& tasks) {
     const std::uint64_t version = core_.queries.local.formats_version();
     if (std::exchange(seen, version) != version) scheduler_.restart_jobs();
   });
+  const auto holders = [this, start = core_.env.clock.boot()](const std::string& name) {
+    return find_position_holders(core_.documents.document_set().history({"transfer", name}),
+                                 core_.store->roster().roster(), core_.members,
+                                 core_.common_time.clock, start);
+  };
   scheduler_.add_kind("transfer", transfer_maker(core_.common_time, core_.own_url(), refused(),
-                                                 core_.erasures, core_.lists));
+                                                 core_.erasures, core_.lists, holders));
   scheduler_.add_kind("alert", alert_maker(core_.common_time, setup_of_alerts(), core_.registry));
   scheduler_.run_stopped_if([this, replaced = setup_of_alerts().replaced](
                                 const document::title& of, const document::edition& is) {

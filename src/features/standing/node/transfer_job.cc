@@ -21,7 +21,8 @@ class transfer_job final : public standing_job {
  public:
   transfer_job(env::environment env, std::string own_api, refused_directory& refused,
                const erasure_source& erasures, api::list_service* lists, std::string name,
-               std::string document, state_journal& journal)
+               std::string document, state_journal& journal,
+               std::function<position_holders()> holders)
       : env_(env),
         own_api_(std::move(own_api)),
         refused_(refused),
@@ -30,6 +31,7 @@ class transfer_job final : public standing_job {
         name_(std::move(name)),
         document_(std::move(document)),
         journal_(journal),
+        search_(env, journal, std::move(holders)),
         stopped_(env.loop) {}
 
   env::awaitable<void> run() override;
@@ -50,6 +52,7 @@ class transfer_job final : public standing_job {
   std::string name_;
   std::string document_;
   state_journal& journal_;
+  position_search search_;
   std::unique_ptr<transfer_loop> loop_;
   std::optional<error> failed_;  // The reason why the job could not start.
   boot_time failed_at_;
@@ -80,6 +83,7 @@ result<> transfer_job::make_loop() {
   loop_ = std::make_unique<transfer_loop>(env_, std::move(what), std::move(to),
                                           refused_.open(name_), journal_);
   loop_->use_erasures(erasures_);
+  loop_->use_search(search_);
   return {};
 }
 
@@ -93,7 +97,8 @@ env::awaitable<void> transfer_job::run() {
     if (done) done = co_await loop_->run();
     const bool cancelled = co_await env::is_cancelled();
     if (cancelled || stopping_) co_return;
-    if (!done) note(done.error());
+    if (done) continue;  // The plan has changed.
+    note(done.error());
     (void)co_await stopped_.wait_for(retry_transfer_after);
   }
 }
@@ -130,6 +135,11 @@ api::standing_status transfer_job::status() const {
       s.error = "some lines may not have been sent yet: " + read.missing.front();
       s.error_ago = duration{};
     }
+    if (const output_plan& plan = loop_->plan(); !given.trouble && !plan.absent_stores.empty()) {
+      if (plan.state == output_plan::mode::waiting) s.state = "waiting";
+      s.error = "some lines are held back, because stores that may have the position are down";
+      s.error_ago = duration{};
+    }
     if (read.trouble) s.error = "cannot read from the cluster: " + read.trouble->what;
     if (!loop_->note_trouble().empty()) s.error = loop_->note_trouble();
   }
@@ -161,12 +171,14 @@ result<> check_nodes_send(std::string_view document, const new_formats& formats)
 }
 
 job_factory transfer_maker(env::environment env, std::string own_api, refused_directory& refused,
-                           const erasure_source& erasures, api::list_service* lists) {
-  return [env, own_api = std::move(own_api), &refused, &erasures, lists](
-             const std::string& name, const document::edition& is, state_journal& journal) {
-    return std::make_unique<transfer_job>(env, own_api, refused, erasures, lists, name, is.text,
-                                          journal);
-  };
+                           const erasure_source& erasures, api::list_service* lists,
+                           std::function<position_holders(const std::string& name)> holders) {
+  return
+      [env, own_api = std::move(own_api), &refused, &erasures, lists, holders = std::move(holders)](
+          const std::string& name, const document::edition& is, state_journal& journal) {
+        return std::make_unique<transfer_job>(env, own_api, refused, erasures, lists, name, is.text,
+                                              journal, [holders, name] { return holders(name); });
+      };
 }
 
 }  // namespace oklog::node

@@ -1,9 +1,11 @@
 // Runs a managed output as configured by its document (features/standing/transfer_rule.h).
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 
+#include "features/standing/node/position_search.h"
 #include "features/standing/node/refused_directory.h"
 #include "features/standing/node/standing_job.h"
 #include "node/cluster/new_formats.h"
@@ -21,6 +23,7 @@ result<> check_nodes_send(std::string_view document, const new_formats& formats)
 // saved in `refused`, in files named after the output. `refused`, `erasures` and `lists` must
 // outlive the jobs. `lists` may be null.
 job_factory transfer_maker(env::environment env, std::string own_api, refused_directory& refused,
-                           const erasure_source& erasures, api::list_service* lists);
+                           const erasure_source& erasures, api::list_service* lists,
+                           std::function<position_holders(const std::string& name)> holders);
 
 }  // namespace oklog::node

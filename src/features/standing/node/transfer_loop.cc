@@ -25,6 +25,7 @@ transfer_loop::transfer_loop(env::environment env, reading what, std::unique_ptr
     : env_(env),
       name_(what.output),
       topic_(standing::only_topic(what.name)),
+      from_ms_(what.from_ms),
       output_(std::move(to)),
       refused_(std::move(refused)),
       progress_(env, kept),
@@ -57,14 +58,22 @@ void transfer_loop::report_rejected(const batch& from,
                 .values = {{"reason", status_in(which.front())}}});
 }
 
+void transfer_loop::adopt_plan() {
+  plan_ = search_->plan(progress_);
+  const wall_time from = from_unix_ms(static_cast<std::int64_t>(from_ms_));
+  search_->adopt(plan_, progress_, {.subject = name_, .topic = topic_, .from = from});
+  matches_.skip_before(plan_.from_ms, holds_back());
+}
+
 env::awaitable<result<>> transfer_loop::run() {
   CO_TRY(co_await progress_.read());
+  if (search_ != nullptr) adopt_plan();
   env::task_group noting(env_.loop);
   noting.spawn(progress_.run(sender_));
   env::task_group giving(env_.loop);
   giving.spawn(sender_.run());
   env::task_group reading(env_.loop);
-  reading.spawn(read_all());
+  if (plan_.state != output_plan::mode::waiting) reading.spawn(read_all());
   reading.spawn(env::every(env_.loop, pace_every, [this] { return measure(); }));
   while (!ended_ && !stopping_) {
     co_await news_.wait();
@@ -98,6 +107,7 @@ env::awaitable<void> transfer_loop::read_all() {
 }
 
 env::awaitable<void> transfer_loop::measure() {
+  if (holds_back() && progress_.is_open() && search_->plan(progress_) != plan_) stop();
   const sample now{env_.clock.boot(), sender_.state().given, sender_.state().refused};
   if (now.refused > 0 && !counts_.empty() && env_.losses != nullptr) {
     const std::uint64_t sent = now.given - counts_.front().given;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "features/standing/node/matches.h"
+#include "features/standing/node/position_search.h"
 #include "features/standing/node/transfer_progress.h"
 #include "node/erasures/erasure_source.h"
 #include "oklog/env/event.h"
@@ -25,6 +26,11 @@ class transfer_loop {
 
   // Makes the loop skip erased records from now on. `source` must outlive this object.
   void use_erasures(const erasure_source& source) { erasures_ = &source; }
+  // Makes the loop follow the plan of `search`, which must outlive this object. While lines are
+  // held back, run() returns as soon as that plan changes, and the caller must then start a new
+  // loop.
+  void use_search(position_search& search) { search_ = &search; }
+  const output_plan& plan() const { return plan_; }
 
   // Runs until stop() is called or the whole range is delivered. Fails like matches::run(), or with
   // `io` or `corruption` if the saved progress cannot be read.
@@ -44,6 +50,8 @@ class transfer_loop {
   std::string refused_path() const;
 
  private:
+  void adopt_plan();
+  bool holds_back() const { return !plan_.absent_stores.empty(); }
   env::awaitable<void> read_all();
   env::awaitable<void> measure();
   output::batch_sender_hooks hooks();
@@ -58,7 +66,10 @@ class transfer_loop {
   env::environment env_;
   std::string name_;
   std::string topic_;
+  std::uint64_t from_ms_;
   const erasure_source* erasures_ = nullptr;
+  position_search* search_ = nullptr;
+  output_plan plan_;
   std::unique_ptr<output::output> output_;
   std::unique_ptr<output::refused_records> refused_;
   transfer_progress progress_;

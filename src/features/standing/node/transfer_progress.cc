@@ -23,15 +23,21 @@ transfer_progress::transfer_progress(env::environment env, state_journal& kept)
     : env_(env), kept_(kept), changed_(env.loop) {}
 
 env::awaitable<result<>> transfer_progress::read() {
-  CO_TRY_LET(const std::vector<std::string> pieces, co_await kept_.read());
-  for (const std::string& piece : pieces) {
+  CO_TRY_LET(std::vector<std::string> entries, co_await kept_.read());
+  CO_TRY(co_await merge(std::move(entries)));
+  unread_ = saved_backlog_;
+  co_return result<>{};
+}
+
+env::awaitable<result<>> transfer_progress::merge(std::vector<std::string> entries) {
+  for (const std::string& piece : entries) {
     const auto decode = [&piece] { return standing::sent_set::decode(piece); };
     auto some = co_await env::offload(env_.loop, decode);
     if (!some) co_return some.error();
     accepted_.merge(*some);
     whole_bytes_ = std::max(whole_bytes_, piece.size());
   }
-  unread_ = saved_backlog_ = accepted_.last_backlog();
+  saved_backlog_ = accepted_.last_backlog();
   co_return result<>{};
 }
 
@@ -73,17 +79,30 @@ bool transfer_progress::was_looked_at(std::uint64_t hour, const hash128& digest)
   return accepted_.looked_at(hour, digest);
 }
 
-void transfer_progress::forget_before(std::uint64_t hour) {
-  if (!shut_) accepted_.forget_before(hour);  // During compaction, a later call does this.
+void transfer_progress::forget_before(std::uint64_t hour,
+                                      const std::function<bool(std::uint64_t)>& is_kept) {
+  if (!shut_) accepted_.forget_before(hour, is_kept);  // During compaction, a later call does this.
+}
+
+void transfer_progress::forget_ids(std::uint64_t hour) {
+  if (!shut_) accepted_.forget_ids(hour);
+}
+
+void transfer_progress::set_fallback(const standing::fallback_start& start) {
+  accepted_.set_fallback(start);
+  news_.set_fallback(start);
+  any_news_ = true;
 }
 
 void transfer_progress::set_unread(const standing::backlog& hours, std::uint64_t mark) {
+  tracks_backlog_ = true;
   if (hours == unread_) return;
   undelivered_.emplace_back(std::exchange(unread_, hours), mark);
   changed_.notify();
 }
 
 void transfer_progress::update_backlog(const output::batch_sender& to) {
+  if (!tracks_backlog_) return;
   std::erase_if(undelivered_, [&to](const auto& earlier) { return to.passed(earlier.second); });
   standing::backlog oldest = unread_;
   for (const auto& [hours, mark] : undelivered_) {
@@ -112,6 +131,9 @@ void transfer_progress::take_passed_looks(const output::batch_sender& to) {
 
 env::awaitable<void> transfer_progress::run(const output::batch_sender& to) {
   while (true) {
+    // Another node may have run the output at the same time, during a network split.
+    auto entries = co_await kept_.read_new();
+    if (entries && !entries->empty()) (void)co_await merge(std::move(*entries));
     take_passed_looks(to);
     update_backlog(to);
     bool noted = true;

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <string>
 #include <utility>
 
@@ -31,7 +32,11 @@ class transfer_progress {
   // Records the hour as sent with this digest, once all batches up to `mark` are delivered.
   void looked_at(std::uint64_t hour, const hash128& digest, std::uint64_t mark);
   bool was_looked_at(std::uint64_t hour, const hash128& digest) const;
-  void forget_before(std::uint64_t hour);
+  // See standing::sent_set for these three functions.
+  void forget_before(std::uint64_t hour, const std::function<bool(std::uint64_t)>& is_kept = {});
+  void forget_ids(std::uint64_t hour);
+  void set_fallback(const standing::fallback_start& start);
+  const standing::sent_set& sent() const { return accepted_; }
   // Tracks the oldest hours that have not been read. The saved backlog advances only once all
   // batches up to `mark` are delivered, because a restart discards the queued ones.
   void set_unread(const standing::backlog& hours, std::uint64_t mark);
@@ -54,6 +59,7 @@ class transfer_progress {
     std::uint64_t mark;
   };
 
+  env::awaitable<result<>> merge(std::vector<std::string> entries);
   void take_passed_looks(const output::batch_sender& to);
   void update_backlog(const output::batch_sender& to);
   env::awaitable<bool> write_news();
@@ -72,6 +78,7 @@ class transfer_progress {
   // Earlier values of `unread_`, each of which applies until the sender has passed its mark.
   std::deque<std::pair<standing::backlog, std::uint64_t>> undelivered_;
   boot_time whole_not_before_;
+  bool tracks_backlog_ = false;  // True once set_unread() has been called.
   bool shut_ = false;
   bool stopping_ = false;
   std::string trouble_;
