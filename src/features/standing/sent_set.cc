@@ -184,6 +184,10 @@ std::optional<fallback_start> sent_set::fallback() const {
                         std::ranges::max(hour->digests(), {}, &hash128::lo).lo != 0};
 }
 
+bool sent_set::has_hours_before(std::uint64_t hour) const {
+  return !state_->hours.empty() && state_->hours.begin()->first < hour;
+}
+
 void sent_set::forget_before(std::uint64_t hour,
                              const std::function<bool(std::uint64_t)>& is_kept) {
   state_->last = nullptr;

@@ -62,6 +62,7 @@ class sent_set {
 
   void set_fallback(const fallback_start& start);
   std::optional<fallback_start> fallback() const;
+  bool has_hours_before(std::uint64_t hour) const;
 
   // Forgets all hours before `hour`, except for those that `is_kept` accepts.
   void forget_before(std::uint64_t hour, const std::function<bool(std::uint64_t)>& is_kept = {});

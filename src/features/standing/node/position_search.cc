@@ -71,7 +71,11 @@ position_search::position_search(env::environment env, const state_journal& jour
 output_plan position_search::plan(const transfer_progress& progress) const {
   using enum output_plan::mode;
   const std::optional<standing::fallback_start> fallback = progress.sent().fallback();
-  if (fallback && fallback->permanent) return {normal, fallback->ms};
+  if (fallback && fallback->permanent) {
+    // A store that was declared lost may still return with the position.
+    const bool found = progress.sent().has_hours_before(fallback->ms / window_ms);
+    return {normal, found ? 0 : fallback->ms};
+  }
   const position_holders holders = holders_();
   std::size_t absent = 0;
   std::string down;

@@ -107,7 +107,7 @@ env::awaitable<void> transfer_loop::read_all() {
 }
 
 env::awaitable<void> transfer_loop::measure() {
-  if (holds_back() && progress_.is_open() && search_->plan(progress_) != plan_) stop();
+  if (plan_.from_ms > 0 && progress_.is_open() && search_->plan(progress_) != plan_) stop();
   const sample now{env_.clock.boot(), sender_.state().given, sender_.state().refused};
   if (now.refused > 0 && !counts_.empty() && env_.losses != nullptr) {
     const std::uint64_t sent = now.given - counts_.front().given;
