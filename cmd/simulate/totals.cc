@@ -103,6 +103,16 @@ constexpr std::pair<const char*, std::uint64_t alerting_figures::*> alerting_cou
     {"notifications that were marked as partial", &alerting_figures::partial},
     {"periods that rules reported as late or missed", &alerting_figures::reports}};
 
+using history::output_figures;
+
+constexpr std::pair<const char*, std::uint64_t output_figures::*> output_counters[] = {
+    {"histories with an oracle for outputs", &output_figures::histories},
+    {"episodes with lines from before a cutoff", &output_figures::raised_cutoffs},
+    {"episodes with a slow destination", &output_figures::slow_backlogs},
+    {"episodes with a store that lacked a position", &output_figures::missing_positions},
+    {"episodes in which its wait expired", &output_figures::expired_waits},
+    {"episodes in which all nodes were replaced", &output_figures::replaced_clusters}};
+
 // `expected`: the tests fail if one of them is zero.
 template <class Counters, class Figures>
 void print_figures(const Counters& all, const Figures& figures, bool expected) {
@@ -144,6 +154,8 @@ void totals::add(const totals& other) {
     sum.demanding.*counter += other.sum.demanding.*counter;
   for (const auto& [label, counter] : alerting_counters)
     sum.alerting.*counter += other.sum.alerting.*counter;
+  for (const auto& [label, counter] : output_counters)
+    sum.outputs.*counter += other.sum.outputs.*counter;
   for (const auto& [what, times] : other.sum.faults) sum.faults[what] += times;
 }
 
@@ -157,6 +169,7 @@ std::string totals::line() const {
   for (const auto& [what, counter] : template_counters) out << ' ' << sum.templates.*counter;
   for (const auto& [label, counter] : demanding_counters) out << ' ' << sum.demanding.*counter;
   for (const auto& [label, counter] : alerting_counters) out << ' ' << sum.alerting.*counter;
+  for (const auto& [label, counter] : output_counters) out << ' ' << sum.outputs.*counter;
   for (const history::fault f : history::all_faults) {
     const auto at = sum.faults.find(f);
     out << ' ' << (at == sum.faults.end() ? 0 : at->second);
@@ -179,6 +192,7 @@ bool totals::read(const std::string& line) {
   for (const auto& [what, counter] : template_counters) in >> sum.templates.*counter;
   for (const auto& [label, counter] : demanding_counters) in >> sum.demanding.*counter;
   for (const auto& [label, counter] : alerting_counters) in >> sum.alerting.*counter;
+  for (const auto& [label, counter] : output_counters) in >> sum.outputs.*counter;
   for (const history::fault f : history::all_faults) {
     std::uint64_t times = 0;
     in >> times;
@@ -233,6 +247,7 @@ void totals::print(double real) const {
   print_figures(template_counters, s.templates, true);
   print_figures(demanding_counters, s.demanding, false);
   print_figures(alerting_counters, s.alerting, false);
+  print_figures(output_counters, s.outputs, false);
   std::printf("  answers: %" PRIu64 " full, %" PRIu64 " degraded, %" PRIu64 " partial, %" PRIu64
               " none; streams %" PRIu64 "\n  disk errors that were reported: %" PRIu64
               "\n  faults:",

@@ -15,6 +15,7 @@
 #include "testing/history/long_streams.h"
 #include "testing/history/managers.h"
 #include "testing/history/on_call_team.h"
+#include "testing/history/output_history.h"
 #include "testing/history/questions.h"
 #include "testing/history/quiet.h"
 #include "testing/history/readers.h"
@@ -602,6 +603,7 @@ outcome history::summary() {
 }  // namespace
 
 outcome run_history(const plan& p, bool print_logs) {
+  if (p.outputs) return run_output_history(p, print_logs);
   history h(p, print_logs);
   return h.run();
 }

@@ -75,6 +75,16 @@ struct alerting_figures {
   std::uint64_t reports = 0;  // Periods with lines that a rule reported as late or missed.
 };
 
+// Counts the episodes in histories that check managed outputs against an oracle.
+struct output_figures {
+  std::uint64_t histories = 0;
+  std::uint64_t raised_cutoffs = 0;  // Lines expired before the retention period was raised.
+  std::uint64_t slow_backlogs = 0;
+  std::uint64_t missing_positions = 0;  // A store without an output's position was left alone.
+  std::uint64_t expired_waits = 0;      // It stayed alone for more than ten minutes.
+  std::uint64_t replaced_clusters = 0;
+};
+
 struct outcome {
   std::string failure;  // the first violation; empty: none
   duration failed_at{};
@@ -113,6 +123,7 @@ struct outcome {
   template_figures templates;
   demanding_figures demanding;
   alerting_figures alerting;
+  output_figures outputs;
   std::map<fault, std::uint64_t> faults;
 };
 

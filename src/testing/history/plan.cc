@@ -481,6 +481,24 @@ void draw_events(plan& p) {
                    [](const fault_event& a, const fault_event& b) { return a.at < b.at; });
 }
 
+// These histories choose their own faults (output_history.h).
+plan draw_output_plan(const plan_options& o) {
+  plan p;
+  p.seed = o.seed;
+  p.outputs = true;
+  prng random = prng_for(o.seed, 0);
+  const std::uint64_t nodes = one_of(random, {3, 3, 3, 4, 5, 7});
+  p.roles.assign(o.nodes != 0 ? o.nodes : nodes, cluster::role::ingeststore);
+  p.factor = o.factor != 0 ? o.factor : 2;
+  p.trouble = p.ask_every = {};
+  p.wall_begins = between(random, 0s, 1h);
+  draw_settings(random, p);
+  p.settings.drain_timeout = 20s;  // A shorter time would interrupt an output's last request.
+  p.settings.st.keep_delay = 1s;
+  p.settings.st.scrub_every = 10min;
+  return p;
+}
+
 void add_line(std::string& out, const std::string& what, const std::string& value) {
   out += "  " + what + ": " + value + "\n";
 }
@@ -525,6 +543,7 @@ shortcut_set plan::disabled_shortcuts(std::size_t node) const {
 }
 
 plan draw_plan(const plan_options& o) {
+  if (o.seed >= first_alerts + alert_seeds && o.seed < first_managed) return draw_output_plan(o);
   plan p;
   p.seed = o.seed;
   p.faults = o.faults;
@@ -588,6 +607,7 @@ std::string describe(const plan& p) {
   add_line(out, "nodes", roles);
   const std::string others = p.factors_differ ? ", some nodes are set to fewer" : "";
   add_line(out, "copies", std::to_string(p.factor) + others);
+  if (p.outputs) return out + "  managed outputs: are checked against an oracle\n";
   if (p.sites > 0) add_line(out, "sites", std::to_string(p.sites));
   add_line(out, "peers", p.one_peer ? "n0" : "all");
   const std::string how = p.tls ? "by keyring and tokens, over TLS" : "by keyring and tokens";

@@ -66,6 +66,7 @@ struct plan {
   unsigned standing = 0;            // queries that give all they find to a webhook
   bool calm = false;                // no fault may have them give anything twice
   bool alerts = false;              // If true, alert rules are checked against an oracle.
+  bool outputs = false;             // If true, the history is one of output_history.h.
   duration ask_every;               // on average
   std::vector<fault_event> events;  // ascending
   unsigned sites = 0;               // nodes are dealt to them in turn
