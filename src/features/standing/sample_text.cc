@@ -59,8 +59,15 @@ result<match_marker> marker_for_question(std::string_view question) {
   return match_marker::make(marks.regexes, options, marks.texts);
 }
 
+// Nested fields usually describe the host or the shipper, unless they belong to an error.
+bool is_shipper_metadata(std::string_view name) {
+  if (name.starts_with("err") || name.starts_with("exception")) return false;
+  return name.find_first_of(".@") != name.npos || name == "time" || name == "timestamp" ||
+         name == "ts" || is_wrapper(name);
+}
+
 // Returns the message of a line that consists of fields, or nullopt if there is none. The other
-// top-level fields are appended to `details`, because a program's own fields often name the cause.
+// fields are appended to `details`, because a program's own fields often name the cause.
 std::optional<std::string> unwrap_message(field_reader& reader, std::string_view line,
                                           std::string& details) {
   const std::size_t object = find_object(line);
@@ -73,11 +80,10 @@ std::optional<std::string> unwrap_message(field_reader& reader, std::string_view
     if (message == nullptr || wrapper_precedes(field.name, message->name)) message = &field;
   }
   if (message == nullptr) return std::nullopt;
+  const std::string folded = fold_ascii(message->value);
   for (const text_field& field : fields) {
-    const bool is_metadata = field.name.find_first_of(".@") != line.npos ||
-                             field.name.starts_with("time") || is_wrapper(field.name);
-    if (is_metadata || details.size() > alert_line_bytes_max) continue;
-    if (message->value.find(field.value) != line.npos) continue;
+    if (is_shipper_metadata(field.name) || details.size() > alert_line_bytes_max) continue;
+    if (folded.find(fold_ascii(field.value)) != folded.npos) continue;
     details.append(details.empty() ? "" : " ").append(field.name).append("=").append(field.value);
   }
   return std::string(trim_right(message->value));

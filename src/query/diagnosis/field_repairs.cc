@@ -221,6 +221,7 @@ std::vector<std::string> similar_names(const std::string& typed, some_lines line
   const std::string folded = fold_ascii(field_name(typed).name());
   std::vector<std::tuple<nearness, std::size_t, std::string>> ranked;
   for (const auto& [how, name] : names_near(term, lines, {std::string(service_name_label)})) {
+    if (name == inferred_service_label) continue;  // Users know it as `service_name`.
     const std::string other = fold_ascii(name);
     const bool shares_start = std::min(folded.size(), other.size()) > 2 &&
                               (other.starts_with(folded) || folded.starts_with(other));
