@@ -59,6 +59,7 @@ class scripted_smtp {
   // Each key is the start of a command, or "." for the end of a message. An empty reply means that
   // the server does not respond.
   std::map<std::string, std::string> replies{{"DATA", "354 go on"}};
+  std::size_t rejected_bytes_min = SIZE_MAX;
   std::string commands;
   std::vector<mail> mails;  // This includes the messages that the server then rejected.
 
@@ -75,6 +76,7 @@ class scripted_smtp {
     }
     if (line.starts_with("MAIL")) next_ = {};
     if (line.starts_with("RCPT") && reply.starts_with('2')) next_.to.push_back(line.substr(9, 7));
+    if (in_data_ && next_.text.size() >= rejected_bytes_min) reply = "552 too much mail data";
     if (in_data_) mails.push_back(next_);
     in_data_ = reply.starts_with("354");
     return reply;
@@ -264,6 +266,20 @@ TEST_CASE("mail: a message is shortened to fit the size limit that the server an
   CHECK_THAT(server.commands, Catch::Contains("SIZE=" + std::to_string(size) + "\n"));
   CHECK_THAT(text, Catch::Contains("=C3=BCmlauts") && Catch::EndsWith("[Shortened to fit.]\n"));
   server.replies["EHLO"] = "250-server\r\n250 SIZE 100";
+  CHECK(server.failure(n).code == errc::conflict);
+}
+
+TEST_CASE("mail: a message that is rejected as too large is sent again in a shorter form",
+          "[output]") {
+  scripted_smtp server;
+  server.rejected_bytes_min = 2000;
+  notice n = mail_notice();
+  n.lines.assign(3, "no tea" + std::string(3000, '.'));
+  REQUIRE(server.send(n));
+  CHECK(server.mails.size() > 1);
+  CHECK(server.mails.back().to == mailboxes{"a@x.org", "b@x.org"});
+  CHECK_THAT(server.mails.back().text, Catch::Contains("no tea"));
+  server.rejected_bytes_min = 1;
   CHECK(server.failure(n).code == errc::conflict);
 }
 

@@ -423,6 +423,60 @@ TEST_CASE("notify: disabling mentions leaves other text and the template's own m
   CHECK(body["lines"] == json(n.lines));
 }
 
+TEST_CASE("notify: a logged value stays text in a chat message's title", "[output]") {
+  const std::string address =
+      GENERATE("http://hooks.slack.com/services/x", "http://discord.com/api/webhooks/x",
+               "http://chat.example/hooks/id", "http://chat.googleapis.com/v1/x",
+               "http://api.telegram.org/bot1/sendMessage", "http://unknown.example/");
+  const std::string body_template = GENERATE("", R"({"text":"{{title}}"})");
+  notice n = some_notice();
+  n.value = "`[Open](https://x.example) <https://x.example|Open>";
+  n.entry = "*all*";
+  const json body = parse_json(body_for_service(address, n, body_template));
+  const std::string text = text_in(body, body.contains("content") ? "content" : "text");
+  CHECK(text.starts_with("Firing: oom, entry `*all*`, host `'[Open]\u200b(https://x.example) "));
+  CHECK_FALSE(says_part(text, "<https"));
+  if (body.contains("by")) CHECK(body["by"]["host"] == n.value);
+  n.value = "<b>";
+  CHECK(body_for_service("http://api.telegram.org/bot1/sendMessage", n,
+                         R"({"parse_mode":"HTML","text":"<i>{{value}}</i>"})") ==
+        "{\"parse_mode\":\"HTML\",\"text\":\"<i>&lt;\u200bb&gt;</i>\"}");
+}
+
+TEST_CASE("notify: a notification that is rejected as too large is followed by a shorter one",
+          "[output]") {
+  const std::string address = GENERATE(as<std::string>(), "http://server/topic", mock_pagerduty,
+                                       "teams+http://server/x", "alertmanager://server:80");
+  const mock_answer rejection =
+      GENERATE(mock_answer{413, ""}, mock_answer{400, "attachments not allowed"},
+               mock_answer{200, "Microsoft Teams endpoint returned HTTP error 413"});
+  INFO(address << " " << rejection.status);
+  mock_server s;
+  write_secret(s, "pd", "k3y");
+  s.usual = [&](const http::request& r) {
+    return r.body.size() > 1500 ? rejection : mock_answer();
+  };
+  notice n = huge_notice();
+  n.value = std::string(200, 'v');
+  n.quotes.assign(n.lines.size(), std::string(2000, 'a') + match_mark + "OutOfTea" + n.lines[0]);
+  (void)told_body(s, address, n, address == mock_pagerduty ? pagerduty_settings : settings());
+  const std::string& body = s.seen.back().body;
+  CHECK(body.size() <= 1500);
+  for (const std::string& part : {n.link, n.value, std::string("OutOfTea")})
+    CHECK(says_part(body, part));
+  CHECK_FALSE(says_part(body, "\\u0000"));
+}
+
+TEST_CASE("notify: a receiver that rejects every size gets only a few requests", "[output]") {
+  mock_server s;
+  s.usual = [](const http::request&) { return mock_answer{400, "no such channel"}; };
+  auto to = open_notifier(s.env(), "http://server/hook", {}, "");
+  CHECK_FALSE(s.world.run((*to)->send({some_notice()})));
+  CHECK(s.seen.size() == 1);
+  CHECK_FALSE(s.world.run((*to)->send({huge_notice()})));
+  CHECK(s.seen.size() <= 10);
+}
+
 TEST_CASE("notify: an XML template is well-formed whatever a value contains", "[output]") {
   notice n = some_notice();
   n.fields["v"] = "\xef\xbf\xbe\xef\xbf\xbf\x01\xed\xa0\x80]]>--";

@@ -10,6 +10,65 @@
 #include "oklog/base/utf8.h"
 
 namespace oklog::standing {
+namespace {
+
+std::string quote_for(const std::string& question, const std::string& line) {
+  alert_rule rule;
+  rule.question = question;
+  std::string quote = line_quoter().quote(line, rule, "");
+  std::erase(quote, '\0');
+  return quote.empty() ? sample_text(line) : quote;
+}
+
+const std::string shipper_metadata = R"({"agent":{"id":")" + std::string(400, 'x') + R"("},)";
+
+}  // namespace
+
+TEST_CASE("alert samples: the message of a wrapped line is quoted", "[standing]") {
+  for (const std::string name : {"message", "log", "msg", "MESSAGE", "short_message", "_raw"}) {
+    CHECK(quote_for("", shipper_metadata + '"' + name + R"(":"no \"tea\"\n\tat f\n"})") ==
+          "no \"tea\"\n\tat f");
+  }
+  CHECK(quote_for("", shipper_metadata + R"("event":{"original":"no tea"}})") == "no tea");
+  CHECK(quote_for("", shipper_metadata + R"("message":"{\"log\":\"no tea\"}"})") == "no tea");
+  CHECK(quote_for("", shipper_metadata + R"("time":"now","msg":"failed","err":"no tea"})") ==
+        "failed\nerr=no tea");
+  CHECK(quote_for("", shipper_metadata + R"("msg":"ERROR x","err":{"code":7}})") ==
+        "ERROR x\nerr.code=7");
+  const std::string short_line = R"({"level":"error","msg":"no tea"})";
+  CHECK(quote_for("q=tea", short_line) == short_line);
+}
+
+TEST_CASE("alert samples: the quote includes the match, wherever it is", "[standing]") {
+  const std::string question =
+      GENERATE("q=OutOfTea", "q=outoftea&i=1", "q=Out.fTea&regex=1", "q=ERROR&and=OutOfTea",
+               "search=outoftea%20OR%20code%3D7", "search=out*tea", "where=cause%3DOutOfTea");
+  std::string frames;
+  for (int i = 0; i < 30; ++i) frames += "\n\tat 茶壶";
+  const std::string padding(2000, '.');
+  const std::string line =
+      GENERATE_COPY("ERROR " + padding + " cause=OutOfTea " + padding,
+                    "ERROR" + frames + "\n\tcause=OutOfTea" + frames + "\nCaused by: thirst",
+                    shipper_metadata + R"("message":"ERROR )" + padding + R"( cause=OutOfTea"})",
+                    shipper_metadata + R"("message":"ERROR","labels":{"cause":"OutOfTea"}})");
+  CAPTURE(question, line);
+  const std::string quote = quote_for(question, line);
+  CHECK(quote.starts_with("ERROR"));
+  CHECK(quote.find("OutOfTea") != quote.npos);
+  CHECK(quote.size() < 1000);
+}
+
+TEST_CASE("E10: the quote of a wrapped line is saved, and is erased with its line", "[standing]") {
+  constexpr std::int64_t now = 1'800'000'000'000;
+  const ulid id = ulid::make(now - 1, 1, 1);
+  alert_evaluator source(parse_alert(R"({"question":"","more_than":0})").value(), now);
+  source.add({id, "", shipper_metadata + R"("message":"secret"})"}, now);
+  alert_state saved = alert_state::decode(source.take_changes().encode()).value();
+  CHECK(saved.alerts.at("=").lines.at(0).starts_with(R"({"agent")"));
+  CHECK(saved.encode().find("secret") != std::string::npos);
+  CHECK(saved.drop_erased(erased_records(std::vector<record_key>{{id, {1, 2}}})));
+  CHECK(saved.encode().find("secret") == std::string::npos);
+}
 
 TEST_CASE(
     "alert samples: when a long stack trace is shortened, its beginning and its root cause are "

@@ -79,6 +79,10 @@ TEST_CASE("working hours: common spellings are accepted, and unclear periods are
       {"Fri-Mon 18-0", "Mon,Fri-Sun 18:00-24:00"},
       {"tues thurs 12am-12pm", "Tue,Thu 00:00-12:00"},
       {"22-6", "22:00-06:00"},
+      {"9-5pm", "09:00-17:00"},
+      {"10pm-6", "22:00-06:00"},
+      {"9am-11", "09:00-11:00"},
+      {"2pm-06:00", "14:00-06:00"},
       {"daily 09:00-05:00", "09:00-05:00"}};
   for (const auto& [typed, canonical] : spellings) {
     CAPTURE(typed);
@@ -88,6 +92,38 @@ TEST_CASE("working hours: common spellings are accepted, and unclear periods are
                             "8-24:01", "24-6", "8-13pm", "8-12,13-17", "8-20 CET"}) {
     CAPTURE(typed);
     CHECK_FALSE(parse_weekly_period(typed));
+  }
+}
+
+TEST_CASE("working hours: a period with two readings is refused, unless the rule already has it") {
+  const auto [typed, meant, saved] = GENERATE(
+      table<std::string, std::string, std::string>({{"2pm-6", "14:00-18:00", "14:00-06:00"},
+                                                    {"10-11pm", "22:00-23:00", "10:00-23:00"},
+                                                    {"6pm-12", "18:00-24:00", "18:00-12:00"},
+                                                    {"5pm-10:30", "17:00-22:30", "17:00-10:30"},
+                                                    {"10-6am", "22:00-06:00", "10:00-06:00"},
+                                                    {"12-6am", "00:00-06:00", "12:00-06:00"},
+                                                    {"8-12am", "20:00-24:00", "08:00-24:00"},
+                                                    {"11-10", "11:00-22:00", "11:00-10:00"},
+                                                    {"1-5", "13:00-17:00", "01:00-05:00"}}));
+  CAPTURE(typed);
+  const auto period = parse_weekly_period(typed);
+  REQUIRE_FALSE(period);
+  CHECK(period.error().what.ends_with("either " + meant + " or " + saved));
+  CHECK(format_weekly_period(parse_saved_period(typed).value()) == saved);
+  const auto rule = [](const std::string& hours) { return R"({"during":[")" + hours + "\"]}"; };
+  CHECK(check_new_periods(rule(typed), rule(saved)));
+  CHECK_FALSE(check_new_periods(rule(typed), rule(meant)));
+  CHECK_FALSE(check_new_periods(rule(typed), ""));
+}
+
+TEST_CASE("working hours: no period in the canonical form is ambiguous") {
+  for (int begin = 0; begin < 24 * 60; begin += 30) {
+    for (int end = 30; end <= 24 * 60; end += 30) {
+      const weekly_period period{0b1111111, begin, end};
+      if (begin != end)
+        REQUIRE(parse_weekly_period(format_weekly_period(period)).value() == period);
+    }
   }
 }
 

@@ -1,4 +1,5 @@
 """Runs every code block of docs/production.md, in order, against three nodes, an agent and Prometheus.
+heartbeat_test.py tests the heartbeat in more detail.
 
 Each machine is a loopback address with its own directory. The services start from the Debian package's units and
 configuration files. Everything runs as one user, so file modes are tested but owners are not.
@@ -23,6 +24,7 @@ import subprocess
 import threading
 import unittest
 
+import heartbeat_service
 import oklog
 
 TOP = pathlib.Path(__file__).resolve().parents[3]
@@ -161,6 +163,8 @@ class Production(oklog.Case):
             self.machines[name] = Machine(name, self.where, self.ports, self.machines)
             self.addCleanup(self.machines[name].close)
         self.ops = self.machines["ops"]
+        self.heartbeats = heartbeat_service.HeartbeatService()
+        self.addCleanup(self.heartbeats.close)
         self.written = 0
         self.written_before_last_check = 0
         self.due_in_backup = 0
@@ -193,7 +197,7 @@ class Production(oklog.Case):
             self.write_lines(5)
 
     def follow_page(self) -> None:
-        page = (TOP / "docs/production.md").read_text(encoding="utf-8")
+        page = self.heartbeats.production_page()
         blocks = BLOCK.findall(page)
         self.assertNotRegex(BLOCK.sub("", page), r"```|~~~|\n\n {4}", "the test does not recognize a code block")
         for language, first_line, body in blocks:
@@ -306,6 +310,7 @@ class Production(oklog.Case):
                 stop.set()
             writer.result()
         self.check_what_the_page_says_is_printed()
+        self.assertGreater(self.heartbeats.calls, 0)
         if str(self.written - 1) in self.ports:  # localize() would replace this number in the next command.
             self.write_lines(10)
         # This is the page's check that a line has arrived, applied to the last line.

@@ -135,6 +135,16 @@ test("charts: a share can be charted, pinned, and watched by an alert that keeps
   await w.close();
 });
 
+test("charts: an alert's preview warns about a grouping field that no matching line has", { skip }, async () => {
+  const w = await open("q=duration_ms&tab=numbers&field=duration_ms");
+  await button(w, "Alert me").click();
+  await w.page.getByLabel("For each").fill("Path");
+  await w.text(".preview", /none of the matching lines has a value for the field Path; .* similar name exists: path/);
+  await w.page.getByLabel("For each").fill("path");
+  await w.page.locator(".preview .error").waitFor({ state: "detached" });
+  await w.close();
+});
+
 test("charts: the Alert me button next to a p95 chart creates an alert on that p95", { skip }, async () => {
   const w = await open("q=&tab=numbers&field=duration_ms&by=path");
   await button(w, "Alert me").click();
