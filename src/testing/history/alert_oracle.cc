@@ -134,13 +134,15 @@ bool alert_oracle::is_justified(const notification& sent) const {
   }
   if (sent.is_partial || !sent.problem.empty()) return true;
   if (rule_.kind == rule_kind::new_patterns) return sent.quoted.find("usual") == std::string::npos;
-  // An alert's start may be moved to the beginning of the rule's hours.
+  // An alert's start may be moved to the beginning of the rule's hours. It is also never later than
+  // the sender's clock, which may be behind the line's timestamp.
+  const std::int64_t latest_start_ms = sent.since_ms + skew_ms_;
   const time_range_ms searched{sent.since_ms - rule_.for_ms - 1,
-                               std::max(sent.since_ms, sent.received_ms) + rule_.for_ms + 1};
+                               std::max(latest_start_ms, sent.received_ms) + rule_.for_ms + 1};
   const bool is_sampled =
       rule_.kind == rule_kind::average_above || rule_.kind == rule_kind::sum_below;
   return std::ranges::any_of(periods(sent.group, searched, certainty::possible), [&](auto period) {
-    const bool includes_start = overlaps(period, {sent.since_ms - 2, sent.since_ms});
+    const bool includes_start = overlaps(period, {sent.since_ms - 2, latest_start_ms});
     return includes_start && (is_sampled || period.end - period.begin >= rule_.for_ms);
   });
 }

@@ -300,7 +300,9 @@ void on_call_team::check(alerting_figures& figures) {
   for (const simulated_rule& rule : rules_) {
     const alert_oracle oracle(rule.history, skew_ms());
     const auto report = [&](const char* promise, const std::string& violation) {
-      if (!violation.empty()) wrong_(promise + (": " + rule.history.name) + ": " + violation);
+      if (violation.empty()) return;
+      pager_.log_history(rule.document, rule.history);
+      wrong_(promise + (": " + rule.history.name) + ": " + violation);
     };
     report("A1", oracle.missed_incident());
     report("A3", oracle.false_alert());

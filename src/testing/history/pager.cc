@@ -56,6 +56,24 @@ std::string pager::store_id(std::size_t node) const {
   return text && !nodes_.gone(node) ? text_in(parse_json(*text), "store_id") : "";
 }
 
+void pager::log_history(const json& document, const rule_history& rule) {
+  logger& log = host_.env().log;
+  const auto shown = [](std::int64_t ms) { return format_rfc3339(from_unix_ms(ms)); };
+  log.info("rule", {{"rule", rule.name}, {"document", document.dump()}});
+  for (const alert_line& line : rule.lines) {
+    const char* const stored = line.is_on_time ? "on time" : "late";
+    log.info("sent line", {{"rule", rule.name},
+                           {"time", shown(line.ms)},
+                           {"group", line.group},
+                           {"value", std::to_string(line.value)},
+                           {"stored", line.is_stored ? stored : "perhaps"}});
+  }
+  for (const time_range_ms& period : rule.reported.all()) {
+    log.info("reported period",
+             {{"rule", rule.name}, {"from", shown(period.begin)}, {"to", shown(period.end)}});
+  }
+}
+
 env::awaitable<result<>> pager::receive(const http::request& r, http::responder& out) {
   const std::uint64_t mood = healed_ ? 100 : random_.below(100);
   if (mood < 4) co_return fail(errc::unavailable, "not now");

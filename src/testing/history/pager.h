@@ -4,6 +4,7 @@
 
 #include <functional>
 
+#include "oklog/base/json.h"
 #include "oklog/http/server.h"
 #include "testing/history/alert_oracle.h"
 #include "testing/history/fleet.h"
@@ -21,6 +22,8 @@ class pager {
   void heal() { healed_ = true; }
   // Returns the ID in a node's data directory, which changes if the node loses its disk.
   std::string store_id(std::size_t node) const;
+  // Logs what the oracle knows about a rule, so that `--trace` explains a violation.
+  void log_history(const json& document, const rule_history& rule);
 
  private:
   env::awaitable<result<>> receive(const http::request& r, http::responder& out);
