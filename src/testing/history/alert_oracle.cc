@@ -170,7 +170,11 @@ std::string alert_oracle::repeated_notification(duration faults_end) const {
     if (before == nullptr || !before->was_answered || sent.received < faults_end) continue;
     if (before->fires != sent.fires || (!sent.fires && before->id != sent.id)) continue;
     const duration tolerance = std::chrono::milliseconds(skew_ms_ + evaluation_margin_ms * 2);
-    if (sent.is_reminder && sent.received - before->received + tolerance >= rule_.repeat) continue;
+    // A reminder is also due if the sender's clock has jumped past its time.
+    const duration clock_interval =
+        std::chrono::milliseconds(sent.received_ms - before->received_ms);
+    const duration interval = std::max(sent.received - before->received, clock_interval);
+    if (sent.is_reminder && interval + tolerance >= rule_.repeat) continue;
     return describe(sent) + ", repeats " + describe(*before);
   }
   return "";

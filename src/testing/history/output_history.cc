@@ -14,7 +14,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr duration reply_patience = 20s;
+constexpr duration output_reply_patience = 20s;
 constexpr duration delivery_patience = 10min;
 constexpr duration output_timeout = 1min;  // An output abandons a request after this long.
 constexpr duration long_isolation = 12min;
@@ -127,7 +127,7 @@ std::size_t output_history::some_node() {
 }
 
 reply output_history::ask(http::method method, std::size_t node, const std::string& target) {
-  return world_.run(nodes_.ask(method, nodes_.url(node, target), reply_patience));
+  return world_.run(nodes_.ask(method, nodes_.url(node, target), output_reply_patience));
 }
 
 bool output_history::reports_gap(std::size_t node) {
@@ -166,7 +166,7 @@ env::awaitable<bool> output_history::push(std::size_t node, std::vector<std::str
   request.url = nodes_.url(node, "/ingest/lines?time=line&topic=web");
   if (replicated) request.url += "&ack=replicated";
   for (const std::string& line : lines) request.body += line + "\n";
-  const reply response = co_await nodes_.ask(std::move(request), reply_patience);
+  const reply response = co_await nodes_.ask(std::move(request), output_reply_patience);
   if (response.status / 100 != 2) co_return false;
   for (const std::string& line : lines) oracle_.note_acknowledged(line);
   co_return true;
@@ -212,7 +212,7 @@ void output_history::save_output(const std::string& name, bool paused) {
         {"to", "http://hook/" + name},
         {"paused",
          paused}}.dump();
-    return world_.run(nodes_.ask(std::move(request), reply_patience)).status == 200;
+    return world_.run(nodes_.ask(std::move(request), output_reply_patience)).status == 200;
   };
   if (!poll(save, 1min)) wrong("the output " + name + " cannot be saved");
 }
