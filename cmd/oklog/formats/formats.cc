@@ -180,6 +180,17 @@ std::string broken_format_use(const json& job, const format_set& before, const f
     return "uses the field " + printable(field.name()) + ", which " +
            (named.empty() ? "no format has any more" : "the format " + named + " no longer has");
   }
+  // Even if another format has a field with the same name, this format's lines no longer have it.
+  for (const format_ptr& old : before.custom()) {
+    const format_ptr& current = after.find(old->name());
+    for (const field_name& field : fields) {
+      const bool is_kept = current && current->has_field(field.name());
+      if (!named.empty() || !field.may_have_format() || !old->has_field(field.name()) || is_kept)
+        continue;
+      return "uses the field " + printable(field.name()) + ", which lines in the format " +
+             old->name() + " no longer have";
+    }
+  }
   return "";
 }
 

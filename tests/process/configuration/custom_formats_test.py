@@ -268,6 +268,14 @@ class InACluster(FormatsCase):
         self.assertNotIn("warning", self.do(node, "formats remove shop"))
         self.assertEqual(self.custom(node), {})
 
+    def test_removing_a_format_warns_about_an_output_even_if_another_format_has_its_field(self):
+        node = self.member("n1").start()
+        other = SHOP.replace("name: shop", "name: cafe").replace("SHOPLOG", "CAFELOG")
+        self.do(node, "formats add -", stdin=f"{SHOP}---\n{other}")
+        self.do(node, "standing add buyers -where buyer=ann file:/dev/null")
+        self.assertIn("the managed output buyers uses the field buyer, which lines in the format shop no longer have",
+                      " ".join(self.do(node, "formats remove shop").split()))
+
     def test_replacing_a_format_that_a_drop_rule_has_saved_requires_anyway(self):
         node = self.member("n1").start()
         self.do(node, "formats add -", stdin=SHOP)
