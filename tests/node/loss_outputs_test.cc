@@ -215,6 +215,64 @@ const loss_scenario output_paused_scenario("output_paused", [] {
   return paused;
 });
 
+// Three stores, of which only the one that lacks the output's position is still running.
+struct lone_store_cluster : output_cluster {
+  lone_store_cluster() : output_cluster(3) {
+    send_old_hours();
+    world.run_for(130s - world.elapsed());  // Positions are copied to all stores once a minute.
+    put_output();
+    REQUIRE(soon([&] { return accepted == 20; }));
+    const auto is_journal = [](const std::string& path) {
+      return path.find("/transfer.out.") != path.npos;
+    };
+    for (std::size_t i = 0; i < 3; ++i) {
+      if (std::ranges::none_of(host(i).disk().files(), is_journal)) {
+        lone = i;
+      } else {
+        others.emplace(i, id(i));
+      }
+    }
+    REQUIRE(others.size() == 2);
+    world.run_for(1s);
+    cut({lone}, {others.begin()->first, others.rbegin()->first});
+    for (const auto& other : others) kill(other.first);
+    world.net().heal();
+    world.run_for(1min);
+  }
+  void send_to_lone(std::uint64_t sequence) {
+    batch line;
+    const auto ms = static_cast<std::uint64_t>(unix_ms(client_env().clock.now()));
+    line.add({ulid::make(ms, 9001, sequence), "web", "new"});
+    REQUIRE(send_records(lone, line));
+    world.run_for(30s);
+  }
+
+  std::size_t lone = 0;
+  std::map<std::size_t, std::string> others;  // The IDs of the stores that are down.
+};
+
+const loss_scenario position_missing_scenario("output_position_missing", [] {
+  lone_store_cluster c;
+  c.world.run_for(11min);
+  CHECK(c.only("output_position_missing").topic == "web");
+  return c.report(c.lone);
+});
+
+const loss_scenario position_lost_scenario("output_position_lost", [] {
+  lone_store_cluster c;
+  for (const auto& [i, id] : c.others) {
+    REQUIRE(c.post(c.lone, "/-/forget?accept-loss&name=" + id) / 100 == 2);
+  }
+  c.send_to_lone(1);
+  c.restart(c.lone);
+  c.world.run_for(1min);
+  c.send_to_lone(2);
+  CHECK(c.accepted == 22);
+  CHECK(c.only("output_position_lost").times == 1);
+  CHECK(c.entries("output_position_missing").empty());
+  return c.report(c.lone);
+});
+
 const loss_scenario alert_late_scenario("alert_lines_late", [] {
   output_cluster c;
   c.put_alert();
@@ -247,6 +305,79 @@ const loss_scenario given_up_scenario("notification_given_up", [] {
 });
 
 }  // namespace
+
+TEST_CASE("A5: a store without an output's position waits, and then sends only recent lines",
+          "[node]") {
+  lone_store_cluster c;
+  c.send_to_lone(1);
+  CHECK(c.accepted == 20);
+  CHECK(c.entries("output_position_missing").size() == 1);
+  SECTION("the other stores stay down for more than ten minutes") {
+    c.world.run_for(9min);
+    CHECK(c.accepted == 21);
+    c.restart(c.lone);  // The wait does not begin again.
+    c.world.run_for(1min);
+    c.send_to_lone(2);
+    CHECK(c.accepted == 22);
+    CHECK(c.entries("output_position_missing").size() == 1);
+  }
+  SECTION("they return earlier") {
+    c.send_to_lone(2);
+  }
+  c.send_hour(c.lone, c.hour() - 5, 10);
+  for (const auto& other : c.others) REQUIRE(c.start(other.first));
+  c.world.run_for(2min);
+  CHECK(c.accepted == 32);
+  CHECK(c.entries("output_position_missing").empty());
+}
+
+TEST_CASE("A5: a new output starts at once although other stores are down", "[node]") {
+  output_cluster c(4);
+  c.kill(2);
+  c.kill(3);
+  c.world.run_for(1min);
+  c.send_old_hours();
+  c.put_output();
+  c.world.run_for(10s);
+  CHECK(c.accepted == 20);
+}
+
+TEST_CASE("A5: an output sends the lines that are loaded after retention was raised", "[node]") {
+  output_cluster c;
+  const auto keep = [&](unsigned hours) {
+    c.put("/-/keep?anyway&topic=web&disk=" + std::to_string(hours) + "h");
+    c.restart_with_retention(1h * hours);
+  };
+  keep(48);
+  c.put_output();
+  c.send_old_hours();
+  keep(2);
+  c.idle(1h, 3);
+  REQUIRE_FALSE(c.hours_on_disk(0).contains(c.hour() - 11));
+  keep(48);
+  c.send_hour(0, c.hour() - 20, 10);
+  c.world.run_for(1min);
+  CHECK(c.accepted == 30);
+  c.restart(0);
+  c.send_hour(0, c.hour() - 20, 5);
+  c.world.run_for(1min);
+  CHECK(c.accepted == 35);
+}
+
+TEST_CASE("A5: expired lines that share a partition with another topic are not sent again",
+          "[node]") {
+  output_cluster c;
+  c.put_output();
+  c.send_old_hours();
+  c.send_old_hours("other");
+  c.put("/-/keep?anyway&topic=web&disk=2h");
+  c.idle(1h, 3);
+  c.send_hour(0, c.hour() - 11, 10, "late", "other");
+  c.world.run_for(1min);
+  c.restart(0);
+  c.world.run_for(1min);
+  CHECK(c.accepted == 20);
+}
 
 TEST_CASE("losses: an output that is up to date misses nothing when lines expire", "[node]") {
   output_cluster c(2);
@@ -290,9 +421,11 @@ TEST_CASE("losses: an output that was paused for too long reports the range that
   c.put_output({{"question", ""}, {"paused", true}});
   c.send_lines("missed");
   c.idle(4h, 3);
+  // The line is still stored, and must be sent, if it shares its partition with other topics.
+  const bool is_stored = !c.get(0, "/store/query?from=10h").empty();
   c.put_output({{"question", ""}});
   c.world.run_for(15s);
-  CHECK(c.accepted == 0);
+  CHECK(c.accepted == (is_stored ? 1 : 0));
   CHECK(c.only("output_missed_lines").from <= c.hours_ago(4));
   CHECK(c.only("output_missed_lines").to >= c.hours_ago(3));
 }

@@ -19,8 +19,10 @@ class patient_side final : public output {
     at.push_back(env_.clock.boot());
     ++now;
     most = std::max(most, now);
-    co_await env_.loop.sleep(takes);
+    const duration needed = takes + per_record * records.records();
+    co_await env_.loop.sleep(std::min(needed, timeout));
     --now;
+    if (needed > timeout) co_return fail(errc::timeout, "no response");
     const bool cancelled = co_await env::is_cancelled();
     if (cancelled) co_return fail(errc::cancelled, "stopped");
     if (fails > 0) {
@@ -38,6 +40,8 @@ class patient_side final : public output {
 
   terms wanted;
   duration takes = 1ms;
+  duration per_record{};
+  duration timeout = 24h;
   unsigned fails = 0;
   std::vector<refused_record> refuses;
   std::vector<std::string> lines;
@@ -143,6 +147,27 @@ TEST_CASE("batch sender: a failed batch is retried with backoff, and later batch
   CHECK(w.side.at[12] - w.side.at[11] <= 31s);
   CHECK_FALSE(w.to->state().trouble);
   CHECK(w.to->state().last_error == "nobody is at home");
+  w.stop();
+}
+
+TEST_CASE("batch sender: requests shrink after a timeout, and grow once the destination is fast") {
+  sender_world w;
+  w.side.wanted.records_max = 5000;
+  w.side.per_record = 50ms;
+  w.side.timeout = 1min;
+  w.start();
+  w.to->add(numbered(0, 10'000));
+  REQUIRE(w.world.run_until([&] { return w.taken == 10'000; }, 11min));
+  CHECK(w.to->state().failures == 2);
+  w.side.per_record = {};
+  w.to->add(numbered(10'000, 20'000));
+  REQUIRE(w.world.run(w.to->finish()));
+  CHECK(w.side.batches.back() == 5000);
+  std::vector<std::string> expected;
+  expected.reserve(30'000);
+  for (int n = 0; n < 30'000; ++n) expected.push_back(std::to_string(n));
+  CHECK(w.side.lines == expected);
+  CHECK(w.to->state().waiting_bytes == 0);
   w.stop();
 }
 

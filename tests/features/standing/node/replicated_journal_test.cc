@@ -103,6 +103,11 @@ struct note_world {
     REQUIRE(pieces);
     return {pieces->begin(), pieces->end()};
   }
+  std::multiset<std::string> read_new(state_journal& n) {
+    auto pieces = world.run(n.read_new());
+    REQUIRE(pieces);
+    return {pieces->begin(), pieces->end()};
+  }
   bool add(state_journal& n, std::string piece) {
     return world.run(n.add(std::move(piece))).has_value();
   }
@@ -248,4 +253,108 @@ TEST_CASE("K37: a journal survives the loss of the whole site in which its store
   w.crash(1);
   w.tell();
   CHECK(w.read(*w.open(2)) == note_texts{"sent"});
+}
+
+TEST_CASE("A2: a running job receives the entries from the other side of a split", "[node]") {
+  note_world w(3);
+  auto survivor = w.open(0);
+  CHECK(w.read(*survivor).empty());
+  REQUIRE(w.add(*survivor, "before"));
+  w.world.run_for(2min);
+  CHECK(w.read_new(*survivor).empty());
+  w.tell({0});
+  w.world.net().partition({"s0"});
+  auto other = w.open(2);
+  CHECK(w.read(*other) == note_texts{"before"});
+  REQUIRE(w.add(*other, "other"));
+  w.world.run_for(2min);
+  SECTION("the other job writes its last entry long after the split has healed") {
+    w.world.net().heal();
+    w.tell();
+    w.world.run_for(10s);
+    CHECK(w.read_new(*survivor) == note_texts{"other"});
+    w.world.run_for(1min);
+    REQUIRE(w.add(*other, "last"));
+    other.reset();
+    w.world.run_for(10s);
+    CHECK(w.read_new(*survivor) == note_texts{"last"});
+  }
+  SECTION("the other job's store is lost, so its replica passes the entries on") {
+    other.reset();
+    w.crash(2);
+    w.world.net().heal();
+    w.tell();
+    w.world.run_for(10s);
+    CHECK(w.read_new(*survivor) == note_texts{"other"});
+  }
+  SECTION("the other stores return from a crash after the journal was compacted") {
+    other.reset();
+    w.crash(1);
+    w.crash(2);
+    w.world.net().heal();
+    REQUIRE(w.world.run(survivor->replace("compacted")));
+    w.world.run_for(1h);
+    w.start(2);
+    w.tell();
+    w.world.run_for(10s);
+    CHECK(w.read_new(*survivor) == note_texts{"other"});
+  }
+  CHECK(w.read_new(*survivor).empty());
+}
+
+TEST_CASE("journal: a snapshot replaces another job's entries only after they were read",
+          "[node]") {
+  note_world w(2);
+  auto mine = w.open(0);
+  REQUIRE(w.add(*mine, "a"));
+  REQUIRE(w.add(*w.open(1), "b"));
+  REQUIRE(w.world.run(mine->replace("A")));
+  CHECK(w.read_new(*mine) == note_texts{"b"});
+  REQUIRE(w.world.run(mine->replace("AB")));
+  CHECK(w.read(*w.open(1)) == note_texts{"AB"});
+}
+
+TEST_CASE("journal: checking for new entries needs no I/O while there are none", "[node]") {
+  note_world w(3);
+  auto journal = w.open(0);
+  CHECK(w.read(*journal).empty());
+  REQUIRE(w.add(*journal, "a"));
+  w.world.run_for(2min);
+  const std::uint64_t operations = w.hosts[0]->disk().operations();
+  for (int i = 0; i < 60; ++i) {
+    CHECK(w.read_new(*journal).empty());
+    w.world.run_for(5s);
+  }
+  CHECK(w.hosts[0]->disk().operations() == operations);
+}
+
+TEST_CASE("A6: the journal of a job that does not run survives the replacement of every store",
+          "[node]") {
+  note_world w(6);
+  for (std::uint64_t i = 3; i < 6; ++i) w.end(i);
+  w.tell();
+  REQUIRE(w.add(*w.open(0), "position"));
+  for (std::uint64_t i = 0; i < 3; ++i) {
+    w.start(i + 3);
+    w.tell();
+    w.world.run_for(10s);
+    w.crash(i);
+    w.tell();
+  }
+  CHECK(w.read(*w.open(5)) == note_texts{"position"});
+}
+
+TEST_CASE("A6: a drain is pending until two other stores have each journal", "[node]") {
+  note_world w(3);
+  journal_service& leaving = *w.stores[0]->keeper;
+  REQUIRE(w.add(*w.open(0), "position"));
+  CHECK(leaving.pending_journals() == 0);
+  w.world.net().partition({"s2"});
+  leaving.use_drains([&w](const ulid& id) { return id == w.stores[0]->who; });
+  CHECK(leaving.pending_journals() == 1);
+  w.world.run_for(1min);
+  CHECK(leaving.pending_journals() == 1);
+  w.world.net().heal();
+  w.world.run_for(30s);
+  CHECK(leaving.pending_journals() == 0);
 }
