@@ -26,7 +26,8 @@ std::string shown_time(std::int64_t ms) {
 }  // namespace
 
 std::string describe(const notification& sent) {
-  return std::string(sent.fires ? "the firing" : "the resolution") + " of \"" + sent.problem +
+  const char* const firing = sent.is_reminder ? "the reminder" : "the firing";
+  return std::string(sent.fires ? firing : "the resolution") + " of \"" + sent.problem +
          sent.group + "\" since " + shown_time(sent.since_ms) + ", which n" +
          std::to_string(sent.sender) + " sent to " + sent.receiver + " at " +
          format_duration(sent.received);

@@ -18,6 +18,7 @@ inline constexpr std::string_view alert_list_text = "oklog list 1 words\napple\n
 struct simulated_rule {
   rule_history history;
   json document;
+  std::string status;  // The last status that a node reported for the rule.
   rule_change change = rule_change::none;
 
   struct line_content {

@@ -213,6 +213,7 @@ env::awaitable<void> on_call_team::read_reports(std::size_t node) {
   for (const json& rule : list_in(all, "standing")) {
     for (const char* key : {"late", "missed"})
       note_report(text_in(rule, "name"), member_in(rule, key));
+    if (simulated_rule* const known = find_rule(text_in(rule, "name"))) known->status = rule.dump();
     for (const json& alert : list_in(rule, "alerts")) {
       if (text_in(alert, "state") == "resolved" || rule.contains("shapes_known")) continue;
       listed_alert_ = "the list of rules has " + text_in(rule, "name") + " as " + alert.dump();
@@ -278,7 +279,12 @@ env::awaitable<void> on_call_team::settle() {
     cancelled = co_await env::is_cancelled();
     if (world_.elapsed() - begun >= settling_time_min && unended_alert().empty()) break;
   }
-  if (const std::string open = unended_alert(); !open.empty()) wrong_("A2: " + open);
+  if (const std::string open = unended_alert(); !open.empty()) {
+    for (const simulated_rule& rule : rules_) {
+      pager_.log_history(rule.document, rule.status, rule.history);
+    }
+    wrong_("A2: " + open);
+  }
   for (const simulated_rule& rule : rules_) co_await edit(rule.history.name, json());
   co_await sending.join();
 }
@@ -301,7 +307,7 @@ void on_call_team::check(alerting_figures& figures) {
     const alert_oracle oracle(rule.history, skew_ms());
     const auto report = [&](const char* promise, const std::string& violation) {
       if (violation.empty()) return;
-      pager_.log_history(rule.document, rule.history);
+      pager_.log_history(rule.document, rule.status, rule.history);
       wrong_(promise + (": " + rule.history.name) + ": " + violation);
     };
     report("A1", oracle.missed_incident());

@@ -56,10 +56,10 @@ std::string pager::store_id(std::size_t node) const {
   return text && !nodes_.gone(node) ? text_in(parse_json(*text), "store_id") : "";
 }
 
-void pager::log_history(const json& document, const rule_history& rule) {
+void pager::log_history(const json& document, const std::string& status, const rule_history& rule) {
   logger& log = host_.env().log;
   const auto shown = [](std::int64_t ms) { return format_rfc3339(from_unix_ms(ms)); };
-  log.info("rule", {{"rule", rule.name}, {"document", document.dump()}});
+  log.info("rule", {{"rule", rule.name}, {"document", document.dump()}, {"status", status}});
   for (const alert_line& line : rule.lines) {
     const char* const stored = line.is_on_time ? "on time" : "late";
     log.info("sent line", {{"rule", rule.name},

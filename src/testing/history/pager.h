@@ -23,7 +23,7 @@ class pager {
   // Returns the ID in a node's data directory, which changes if the node loses its disk.
   std::string store_id(std::size_t node) const;
   // Logs what the oracle knows about a rule, so that `--trace` explains a violation.
-  void log_history(const json& document, const rule_history& rule);
+  void log_history(const json& document, const std::string& status, const rule_history& rule);
 
  private:
   env::awaitable<result<>> receive(const http::request& r, http::responder& out);
