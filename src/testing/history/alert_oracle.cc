@@ -161,7 +161,7 @@ std::string alert_oracle::false_alert() const {
   return "";
 }
 
-std::string alert_oracle::repeated_notification(duration faults_end) const {
+std::string alert_oracle::repeated_notification(duration faults_end, duration clocks_set) const {
   std::map<std::string, const notification*> latest;
   for (const notification& sent : rule_.notifications) {
     // An alert that is sent again under another ID is a repetition too.
@@ -171,11 +171,8 @@ std::string alert_oracle::repeated_notification(duration faults_end) const {
     if (before == nullptr || !before->was_answered || sent.received < faults_end) continue;
     if (before->fires != sent.fires || (!sent.fires && before->id != sent.id)) continue;
     const duration tolerance = std::chrono::milliseconds(skew_ms_ + evaluation_margin_ms * 2);
-    // A reminder is also due if the sender's clock has jumped past its time.
-    const duration clock_interval =
-        std::chrono::milliseconds(sent.received_ms - before->received_ms);
-    const duration interval = std::max(sent.received - before->received, clock_interval);
-    if (sent.is_reminder && interval + tolerance >= rule_.repeat) continue;
+    const bool is_due = sent.received - before->received + tolerance >= rule_.repeat;
+    if (sent.is_reminder && (is_due || sent.received >= clocks_set)) continue;
     return describe(sent) + ", repeats " + describe(*before);
   }
   return "";

@@ -73,8 +73,9 @@ class alert_oracle {
   // Each function describes the first violation, or returns an empty string.
   std::string missed_incident() const;
   std::string false_alert() const;
-  // Notifications may be repeated until `faults_end`.
-  std::string repeated_notification(duration faults_end) const;
+  // Notifications may be repeated until `faults_end`. From `clocks_set` on, the clocks are set
+  // forward, so reminders may come early.
+  std::string repeated_notification(duration faults_end, duration clocks_set) const;
   // Returns the firing notifications for which the receiver has had no resolution since.
   std::vector<notification> open_alerts() const;
 

@@ -290,6 +290,10 @@ env::awaitable<void> on_call_team::settle() {
 }
 
 void on_call_team::check(alerting_figures& figures) {
+  // A rule for new patterns rightly starts to learn again if its old lines were lost with a disk.
+  if (const sent_line& oldest = book_[lines_.front().number]; oldest.lost || oldest.given_up) {
+    find_rule("novel")->history.excused.add({0, far_future_ms});
+  }
   for (const sent_alert_line& sent : lines_) {
     const sent_line& line = book_[sent.number];
     if (line.records.empty()) continue;
@@ -312,7 +316,7 @@ void on_call_team::check(alerting_figures& figures) {
     };
     report("A1", oracle.missed_incident());
     report("A3", oracle.false_alert());
-    report("A4", oracle.repeated_notification(faults_end));
+    report("A4", oracle.repeated_notification(faults_end, healed_at_.value_or(0s)));
     figures.reports += rule.history.reported.all().size();
     for (const notification& sent : rule.history.notifications) {
       ++(sent.fires ? figures.firing : figures.resolved);

@@ -131,7 +131,9 @@ void draw_weather(plan& p) {
   }
   if (p.faults.contains(fault::skew)) {
     prng random = prng_for(p.seed, 2);
-    const std::uint64_t most = one_of(random, {0, 1, 20, 120});
+    std::uint64_t most = one_of(random, {0, 1, 20, 120});
+    // Skew never ends, and a larger one makes all recent results partial, so alerts could not end.
+    if (p.alerts) most = std::min<std::uint64_t>(most, 20);
     for (int i = 0; i < 12; ++i) {
       p.skews.push_back(between(random, -1s * most, 1s * most));
     }

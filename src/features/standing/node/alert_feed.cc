@@ -285,7 +285,11 @@ env::awaitable<void> alert_feed::take(const batch& records, bool stored) {
   records.for_each([&](const record_view& r) {
     if (with_.ignored.contains(r.text)) return;
     const bool is_too_old = static_cast<std::int64_t>(r.id.ms()) + over_ + delay_ <= at;
-    stored&& is_too_old ? with_.progress.note_old_match(r.id) : with_.progress.note_match(r.id);
+    if (stored && is_too_old) {
+      with_.progress.note_old_match(r.id);
+    } else {
+      with_.progress.note_match(r.id);
+    }
   });
   api::late_tally late;
   const ulid* last_late = nullptr;  // A line with several values has several consecutive matches.

@@ -108,14 +108,24 @@ env::awaitable<result<>> new_pattern_feed::find_first_line() {
   CO_TRY(co_await mine.wait());
   CO_TRY_LET(api::records_response answer,
              co_await api::ask_records(with_.client, with_.node, std::move(q)));
+  std::optional<std::int64_t> first_ms;
+  bool is_partial = false;
   for (;;) {
     CO_TRY_LET(const auto piece, co_await answer.next());
-    if (!piece) co_return result<>{};
+    if (!piece) break;
+    if (piece->said) is_partial = piece->said->covered.state == coverage_state::partial;
     if (!piece->records) continue;
-    piece->records->for_each([this](const record_view& r) {
-      evaluator_.note_first_line(static_cast<std::int64_t>(r.id.ms()));
-    });
+    piece->records->for_each(
+        [&](const record_view& r) { first_ms = static_cast<std::int64_t>(r.id.ms()); });
   }
+  // If the older lines were merely unreachable, the rule would needlessly learn for a day.
+  const std::int64_t learned_ms = unix_ms(env_.clock.now() - standing::shapes_learning_time);
+  if (is_partial && first_ms.value_or(INT64_MAX) > learned_ms) {
+    co_return fail(errc::unavailable,
+                   "some nodes did not respond to the search for the first line");
+  }
+  if (first_ms) evaluator_.note_first_line(*first_ms);
+  co_return result<>{};
 }
 
 // Returns immediately if the rule's topics have no lines yet.

@@ -16,6 +16,8 @@ namespace {
 constexpr duration missed_lines_look_back = std::chrono::hours(1);
 // The check waits this long, so that the rule has evaluated the lines that it has caught up on.
 constexpr duration interruption_checked_after = std::chrono::seconds(2);
+// Once the job is running, it also waits for the journal of a node that may have stood in for it.
+constexpr duration later_interruption_checked_after = std::chrono::seconds(20);
 constexpr duration check_retry_max = std::chrono::minutes(1);
 // If the lines cannot be counted for this long, the period is reported without a count.
 constexpr duration check_tried_for = std::chrono::minutes(10);
@@ -95,14 +97,15 @@ void rule_progress::note_tally(std::uint64_t newest_ms) {
   has_new_matches_ = true;
 }
 
-// Outside an interruption, only late lines can reveal such a period, and they have their own
-// report.
+// While the rule catches up, it finds periods again that were evaluated before the interruption.
 void rule_progress::note_unfired(const standing::time_range_set& periods) {
   const bool is_catching_up = is_interrupted_ || unchecked_ || env_.clock.boot() > next_note_due_;
   for (const range& period : periods.all()) {
-    const bool is_new = period.end > progress_.complete_ms - in_milliseconds(rule_.delay) &&
-                        period.begin > std::max(progress_.started_ms, resumed_ms_);
-    if (is_catching_up && is_new) unfired_.add(period);
+    const bool was_evaluated =
+        is_catching_up && period.end <= progress_.complete_ms - in_milliseconds(rule_.delay);
+    const bool is_new = period.begin > std::max(progress_.started_ms, resumed_ms_) &&
+                        period.end > unfired_reported_to_ms_;
+    if (is_new && !was_evaluated) unfired_.add(period);
   }
 }
 
@@ -125,12 +128,19 @@ env::awaitable<void> rule_progress::run(const feed_setup& with,
   hours_ = &hours;
   backoff retry(interruption_checked_after, check_retry_max);
   duration pause = interruption_checked_after;
+  duration check_delay = interruption_checked_after;
   while (true) {
     co_await env_.loop.sleep(pause);
     const bool cancelled = co_await env::is_cancelled();
     if (cancelled) co_return;
     pause = interruption_checked_after;
-    if (!unchecked_ || now() - unchecked_->end < in_milliseconds(pause)) continue;
+    const standing::time_range_set unfired = std::exchange(unfired_, {});
+    for (const range& period : unfired.all()) {
+      report(period, 0);
+      unfired_reported_to_ms_ = period.end;
+      with.changed.notify();
+    }
+    if (!unchecked_ || now() - unchecked_->end < in_milliseconds(check_delay)) continue;
     const range interruption = *unchecked_;
     const result<> checked = co_await check(with, interruption);
     if (!checked && checked.error().code == errc::cancelled) co_return;
@@ -140,8 +150,7 @@ env::awaitable<void> rule_progress::run(const feed_setup& with,
     }
     if (!checked) report(interruption, 0);
     retry.reset();
-    const standing::time_range_set unfired = std::exchange(unfired_, {});
-    for (const range& period : unfired.all()) report(period, 0);
+    check_delay = later_interruption_checked_after;
     if (unchecked_ == interruption) unchecked_.reset();
     if (unchecked_ && unchecked_->begin == interruption.begin) unchecked_->begin = interruption.end;
     progress_.complete_ms = std::max(progress_.complete_ms, interruption.end);
@@ -150,12 +159,11 @@ env::awaitable<void> rule_progress::run(const feed_setup& with,
 }
 
 // Counts the matches in (begin, end] that are not listed as seen.
-env::awaitable<result<std::uint64_t>> rule_progress::count_unseen(const feed_setup& with,
-                                                                  range lines) {
-  if (lines.begin >= lines.end) co_return std::uint64_t{0};
+env::awaitable<result<rule_progress::unseen_count>> rule_progress::count_unseen(
+    const feed_setup& with, range lines) {
+  if (lines.begin >= lines.end) co_return unseen_count{};
   const std::vector<ulid> listed_before = progress_.matches;
   CO_TRY_LET(window_counts counted, co_await count_total(with, rule_, lines.begin + 1, lines.end));
-  if (counted.covered.may_lack_lines()) co_return fail(errc::unavailable, "the count is partial");
   // Late matches may have been added to the list meanwhile, and may have displaced others.
   std::set<ulid> listed(listed_before.begin(), listed_before.end());
   listed.insert(progress_.matches.begin(), progress_.matches.end());
@@ -163,7 +171,8 @@ env::awaitable<result<std::uint64_t>> rule_progress::count_unseen(const feed_set
       static_cast<std::uint64_t>(std::ranges::count_if(listed, [lines](const ulid& id) {
         return std::cmp_greater(id.ms(), lines.begin) && std::cmp_less_equal(id.ms(), lines.end);
       }));
-  co_return counted.lines[""] - std::min(counted.lines[""], seen);
+  const std::uint64_t total = counted.lines[""];
+  co_return unseen_count{total - std::min(total, seen), counted.covered.may_lack_lines()};
 }
 
 env::awaitable<result<>> rule_progress::check(const feed_setup& with, range interruption) {
@@ -179,13 +188,17 @@ env::awaitable<result<>> rule_progress::check(const feed_setup& with, range inte
   const bool is_exact = listed_after() <= skipped.begin;
   const std::int64_t look_back = interruption.begin - in_milliseconds(missed_lines_look_back);
   const range searched{std::min(skipped.begin, std::max(listed_after(), look_back)), skipped.end};
-  CO_TRY_LET(const std::uint64_t unseen, co_await count_unseen(with, searched));
-  if (unseen == 0) co_return result<>{};
-  std::uint64_t unseen_in_skipped = unseen;
-  if (searched != skipped) {
-    CO_TRY_LET(unseen_in_skipped, co_await count_unseen(with, skipped));
+  CO_TRY_LET(const unseen_count unseen, co_await count_unseen(with, searched));
+  if (unseen.lines == 0 && unseen.is_partial) {
+    co_return fail(errc::unavailable, "the count is partial");
   }
-  report(unseen_in_skipped >= unseen ? skipped : searched, is_exact ? unseen : 0);
+  if (unseen.lines == 0) co_return result<>{};
+  unseen_count in_skipped = unseen;
+  if (searched != skipped) {
+    CO_TRY_LET(in_skipped, co_await count_unseen(with, skipped));
+  }
+  const bool is_within_skipped = !unseen.is_partial && in_skipped.lines >= unseen.lines;
+  report(is_within_skipped ? skipped : searched, is_exact && !unseen.is_partial ? unseen.lines : 0);
   progress_.forget_matches_to(searched.end);
   co_return result<>{};
 }

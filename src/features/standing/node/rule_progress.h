@@ -52,10 +52,14 @@ class rule_progress {
 
  private:
   using range = standing::time_range_ms;
+  struct unseen_count {
+    std::uint64_t lines = 0;
+    bool is_partial = false;
+  };
 
   std::int64_t now() const { return unix_ms(env_.clock.now()); }
   std::int64_t listed_after() const;
-  env::awaitable<result<std::uint64_t>> count_unseen(const feed_setup& with, range lines);
+  env::awaitable<result<unseen_count>> count_unseen(const feed_setup& with, range lines);
   env::awaitable<result<>> check(const feed_setup& with, range interruption);
   void report(range period, std::uint64_t lines);
 
@@ -73,6 +77,7 @@ class rule_progress {
   std::optional<range> unchecked_;     // The interruptions that have ended but are not checked yet.
   std::optional<range> interruption_;  // The last interruption, for the rule's status.
   standing::time_range_set unfired_;
+  std::int64_t unfired_reported_to_ms_ = 0;
   bool has_new_matches_ = false;
   bool has_new_report_ = false;
   std::optional<boot_time> saved_at_;
