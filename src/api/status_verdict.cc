@@ -362,7 +362,13 @@ std::string effect_of_absence(const coverage_gap& gap) {
 std::string node_label(const coverage_gap& gap, const node_reports& all, const status_verdict& v) {
   const auto known = std::ranges::find(all, gap.node, &node_report::id);
   const bool has_name = known != all.end() && !known->name.empty();
-  return has_name ? v.nodes[static_cast<std::size_t>(known - all.begin())].label : gap.node;
+  if (has_name) return v.nodes[static_cast<std::size_t>(known - all.begin())].label;
+  // A node that only the roster knows appears in the gap's sentence as "ID (NAME)".
+  const std::size_t id_at = gap.text.find(gap.node + " (");
+  if (gap.node.empty() || id_at == std::string::npos) return gap.node;
+  const std::size_t name_at = id_at + gap.node.size() + 2;
+  const std::string name = gap.text.substr(name_at, gap.text.find(')', name_at) - name_at);
+  return std::ranges::count(all, name, &node_report::name) == 0 ? name : gap.node;
 }
 
 // Returns the gap's sentence, with the node's name in place of its ID.
@@ -374,6 +380,7 @@ std::string describe_gap(const coverage_gap& gap, const node_reports& all,
     return printable(gap.role + " " + name + place + absence_text(gap) + effect_of_absence(gap));
   }
   std::string text = printable(gap.text);
+  if (!name.empty() && text.starts_with("its ")) return printable("node " + name + ": ") + text;
   const std::string full = gap.node + " (" + name + ")";
   if (const auto at = text.find(full); at != text.npos) text.replace(at, full.size(), name);
   return text;

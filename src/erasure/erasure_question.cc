@@ -113,6 +113,10 @@ bool replace_fields_with_values(search_term& term) {
   return true;
 }
 
+bool may_have_letters(const std::string& text) {
+  return std::ranges::any_of(text, [](unsigned char c) { return c >= 'A'; });
+}
+
 std::string regex_of_text(std::string_view text) {
   std::string pattern;
   for (const char c : text) {
@@ -289,7 +293,14 @@ parameters question_as_values(const erasure_request& request) {
     rest.back().second = search_text(*terms);
     replaced = true;
   }
-  return values.empty() && !replaced ? parameters() : with_texts(request.asked, values, rest);
+  if (values.empty() && !replaced) return {};
+  // Names and addresses often appear in another case. A search ignores case by default.
+  std::erase_if(rest, [](const auto& p) { return p.first == "case"; });
+  if (std::ranges::any_of(values, may_have_letters)) {
+    std::erase_if(rest, [](const auto& p) { return p.first == "i"; });
+    rest.emplace_back("i", "1");
+  }
+  return with_texts(request.asked, values, rest);
 }
 
 parameters question_without_formats(const erasure_request& request) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <sstream>
 #include <tuple>
 #include <utility>
 
@@ -14,6 +15,8 @@ namespace oklog::ingest {
 namespace {
 
 constexpr std::size_t read_bytes = 256 * 1024;
+// Each line of this file has a segment's ID and the number of its missing lines.
+constexpr const char* missing_lines_name = "segments/missing";
 
 struct found_file {
   ingest_name name;
@@ -90,6 +93,14 @@ class recovery {
     return notes_ && notes_->contains(id) ? notes_->at(id).lines : 0;
   }
 
+  // Errors are ignored, because the loss is reported even without its count.
+  void note_missing_lines(const std::string& id, std::uint64_t lines) {
+    if (lines == 0) return;
+    auto file = fs_.open_append(dir_.file(missing_lines_name));
+    if (!file) file = fs_.create(dir_.file(missing_lines_name));
+    if (file) (void)(*file)->append(id + " " + std::to_string(lines) + "\n");
+  }
+
   // An empty segment in the quarantine stands for a missing one, until an admin removes it.
   void report_missing() {
     if (!notes_) return;
@@ -102,6 +113,7 @@ class recovery {
         const std::string name = format(ingest_name{id, segment_state::flushed});
         log_.error("a segment is missing from the queue",
                    {{"path", dir_.file(name)}, {"lines", note.lines}});
+        note_missing_lines(id, note.lines);
         const std::string aside = dir_.file("quarantine");
         settled = fs_.make_dirs(aside);
         const std::string empty = file_header(segment_kind::ingest);
@@ -235,6 +247,7 @@ class recovery {
       TRY(fs_.rename(dir_.file(f.file_name), dir_.file(name)));
     }
     TRY(quarantine(name, reason));
+    note_missing_lines(f.name.id, noted_lines(f.name.id));
     (void)counts_.release(f.name.id);  // Otherwise the next start reports the same loss again.
     return {};
   }
@@ -275,6 +288,8 @@ class recovery {
                  {{"path", dir_.file(s.file.file_name)}, {"missing_at_least", synced - c.records}});
       // The file is about to be made whole, after which only the note shows the damage.
       counts_.record(r.content.id, synced);
+      // An earlier start has already counted the lines of a file that it made whole.
+      if (notes_ && !c.trailer) note_missing_lines(r.content.id, synced - c.records);
     }
     report(s);
     const bool whole = c.trailer && c.tail_bytes == 0;
@@ -349,6 +364,19 @@ class recovery {
 result<recovered> recover(env::filesystem& fs, data_directory& dir, shard_counter& shards,
                           ingest_metrics& metrics, logger& log) {
   return recovery(fs, dir, shards, metrics, log).run();
+}
+
+std::map<std::string, std::uint64_t> take_missing_lines(env::filesystem& fs,
+                                                        const data_directory& dir) {
+  std::map<std::string, std::uint64_t> counts;
+  const std::string path = dir.file(missing_lines_name);
+  const auto text = env::read_file(fs, path, std::uint64_t{64} << 20);
+  if (!text) return counts;
+  std::istringstream entries(*text);
+  std::string id;
+  for (std::uint64_t lines = 0; entries >> id >> lines;) counts[id] = lines;
+  (void)fs.remove(path);
+  return counts;
 }
 
 }  // namespace oklog::ingest

@@ -5,6 +5,7 @@
 // is ever renamed, moved to quarantine or, where it provably holds nothing, removed.
 #pragma once
 
+#include <map>
 #include <vector>
 
 #include "oklog/base/log.h"
@@ -28,5 +29,10 @@ struct recovered {
 };
 result<recovered> recover(env::filesystem& fs, data_directory& dir, shard_counter& shards,
                           ingest_metrics& metrics, logger& log);
+
+// Returns the number of synced lines that recover() has found missing from each segment, and
+// forgets them so that each loss is counted once.
+std::map<std::string, std::uint64_t> take_missing_lines(env::filesystem& fs,
+                                                        const data_directory& dir);
 
 }  // namespace oklog::ingest

@@ -27,6 +27,7 @@
 #include "oklog/env/memory.h"
 #include "oklog/env/repeat.h"
 #include "server/lost_node_report.h"
+#include "server/missing_files.h"
 #include "server/process_impl.h"
 #include "server/query_delay.h"
 #include "server/refused_pushes.h"
@@ -115,12 +116,16 @@ env::awaitable<result<>> process::impl::open() {
   auto opening = gossip_.open(std::move(before));
   CO_TRY(co_await std::move(opening));
   co_await erasures_->begin(self_id(), *formats_, gossip_.may_be_missed());
+  if (storer_) {
+    CO_TRY(co_await mark_missing_documents(env_, *storer_, !gossip_.may_be_missed()));
+  }
   documents_ = std::make_unique<document_keeper>(env_, members_, authorizer_, registry_);
   CO_TRY(co_await documents_->open(home, self_id()));
   documents_->add_saved_kinds(
       [this] { return formats_->outdated(cluster::documents_v2_format).empty(); });
   CO_TRY(co_await open_lists(home));
   co_await losses_.open(home);
+  if (ingester_) co_await report_queue_losses(env_, *ingester_);
   if (storer_) slices_ = std::make_unique<slice_keeper>(core(home));
   features_.emplace(core(home));
   for (const auto& f : *features_) {

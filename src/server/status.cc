@@ -57,6 +57,22 @@ api::member_counts count_members(const std::vector<cluster::member>& all) {
   return n;
 }
 
+// Returns the members, followed by the ID and name of each node that only the roster knows.
+std::vector<cluster::member> with_unseen_nodes(const membership& members,
+                                               const cluster::roster& known) {
+  std::vector<cluster::member> all(members.all().begin(), members.all().end());
+  const auto add = [&](const ulid& id) {
+    if (members.find(id) != nullptr) return;
+    all.emplace_back().id = id;
+    cluster::set_node_name(all.back().data, known.node_name(id));
+  };
+  for (const auto& [id, e] : known.stores()) add(id);
+  for (const auto& [id, e] : known.ingesters()) {
+    if (known.store(id) == nullptr) add(id);
+  }
+  return all;
+}
+
 }  // namespace
 
 status_reporter::status_reporter(env::environment env, parts of, metrics_registry& registry)
@@ -69,7 +85,10 @@ status_reporter::status_reporter(env::environment env, parts of, metrics_registr
                                     "missing), and 2 is partial (lines may be missing).")),
       registry_(registry),
       queue_moved_(since_),
-      round_(env.loop, env.clock, statuses_fresh_for, [this] { return ask_all_members(); }) {}
+      round_(env.loop, env.clock, statuses_fresh_for, [this] { return ask_all_members(); }) {
+  // report_queue_losses() has already reported the damage that was found at startup.
+  if (of_.in != nullptr) damaged_in_queue_ = of_.in->log().lost().count();
+}
 
 store_shortage status_reporter::shortage() const {
   if (of_.st == nullptr) return shortage_of(of_.members->all());
@@ -205,10 +224,14 @@ api::node_status status_reporter::now() const {
   s.losses = env_.losses->entries();
   remove_returned_nodes(who.roster, s.losses);
   api::add_loss_notices(s.losses, s.attention, s.notes);
+  const std::vector<cluster::member> remembered = with_unseen_nodes(*of_.members, who.roster);
   for (auto* notices : {&s.attention, &s.notes}) {
     add_older_codes(*notices);
-    for (api::notice& n : *notices)
+    for (api::notice& n : *notices) {
+      // The current members come first, so that a replacement keeps its predecessor's name.
       n.text = cluster::with_node_names(std::move(n.text), of_.members->all());
+      n.text = cluster::with_node_names(std::move(n.text), remembered);
+    }
   }
   return s;
 }

@@ -168,7 +168,7 @@ std::string about_other_lines(const api::erase_preview& preview, bool dry_run) {
          about_lines_with("a matching value that a log format's field hides (see text.NAME)",
                           preview.hidden, kept) +
          about_lines_with("the text in an escaped or percent-encoded form", preview.spelled, kept) +
-         about_lines_with("the value outside the condition's field", preview.with_value, kept);
+         about_lines_with("the value in another place or letter case", preview.with_value, kept);
 }
 
 std::string about_later_lines(const api::erase_preview& preview) {

@@ -293,6 +293,8 @@ std::string new_formats::name_of(const ulid& id) const {
     const auto in = keeper_->roster().ingesters().find(id);
     if (s != nullptr) api = s->api;
     if (s == nullptr && in != keeper_->roster().ingesters().end()) api = in->second.api;
+    const std::string name = keeper_->roster().node_name(id);
+    if (!name.empty() && !api.empty()) return name + " at " + api;
   }
   return cluster::with_node_names(format(id), members_.all()) + (api.empty() ? "" : " at " + api);
 }

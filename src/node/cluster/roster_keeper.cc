@@ -5,6 +5,8 @@
 
 #include "node/cluster/ask_members.h"
 #include "node/cluster/future_cutoffs.h"
+#include "node/cluster/gossip.h"
+#include "oklog/base/json.h"
 #include "oklog/cluster/node_name.h"
 #include "oklog/cluster/rules.h"
 #include "oklog/env/state_file.h"
@@ -17,6 +19,16 @@ namespace {
 
 constexpr duration compare_first = std::chrono::seconds(1);
 constexpr duration retirement_patience = std::chrono::seconds(3);
+
+// Returns true if the store in `dir` has stored lines and has met other nodes. A single node needs
+// no earlier roster, and restoring one by copying files involves deleting it.
+bool has_served_in_cluster(env::filesystem& fs, const std::string& dir) {
+  const auto memory = env::read_state(fs, dir + "/" + cluster_memory_name, api::roster_bytes_max);
+  if (!memory || list_in(parse_json(memory->json), "members").empty()) return false;
+  const auto files = fs.list(dir);
+  const auto is_segment = [](const env::dir_entry& e) { return e.name.ends_with(".flushed"); };
+  return files && std::ranges::any_of(*files, is_segment);
+}
 
 }  // namespace
 
@@ -64,6 +76,15 @@ env::awaitable<result<>> roster_keeper::open() {
         {{"put_aside", path + env::damaged_state_suffix}});
   } else if (read.error().code != errc::not_found) {
     co_return with_context(path, read.error());
+  } else {
+    const auto mark = [&]() -> result<> {
+      if (env::has_damaged_state(env_.fs, path)) return {};
+      if (!has_served_in_cluster(env_.fs, options_.dir)) return {};
+      env_.log.error("roster.json is missing, so this node treats it as damaged", {{"path", path}});
+      const std::string name = std::string(roster_name) + env::damaged_state_suffix;
+      return env::write_file(env_.fs, options_.dir, name, "");
+    };
+    CO_TRY(co_await env::offload(env_.loop, mark));
   }
   const auto look = [&] { return env::has_damaged_state(env_.fs, path); };
   file_damaged_ = co_await env::offload(env_.loop, look);

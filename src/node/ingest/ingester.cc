@@ -579,7 +579,8 @@ env::awaitable<void> ingester::tidy() {
                   .from = env_.clock.now() - expire_every,
                   .values = {{"n", std::to_string(receive_options().topics_an_hour)}}});
   }
-  if (log_->lost().unsure() || env_.clock.boot() - looked_aside_at_ >= look_aside_every) {
+  // An admin who has emptied the quarantine expects the problem to end promptly.
+  if (!log_->lost().none() || env_.clock.boot() - looked_aside_at_ >= look_aside_every) {
     looked_aside_at_ = env_.clock.boot();
     co_await look_aside();
   }

@@ -98,7 +98,9 @@ std::string erasure_receipts::name_of(const ulid& node) const {
   } else if (roster_.roster().ingesters().contains(node)) {
     api = roster_.roster().ingesters().at(node).api;
   }
-  return api.empty() ? format(node) : api;
+  if (api.empty()) return format(node);
+  const std::string name = roster_.roster().node_name(node);
+  return name.empty() ? api : name + " (" + api + ")";
 }
 
 std::vector<std::string> erasure_receipts::names_of(const std::vector<ulid>& nodes) const {

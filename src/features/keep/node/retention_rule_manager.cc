@@ -27,6 +27,18 @@ keep_time default_times(const store_options& options) {
           options.bucket.on() ? options.bucket.keep : duration::zero()};
 }
 
+// Writes a document for each rule that only `keep.json` still has. Otherwise such a rule could not
+// be removed, and its lines would expire if that file were lost too.
+env::awaitable<void> recreate_rules(document_keeper& documents, keep_rules rules, logger& log) {
+  for (const auto& [topic, time] : rules.topics()) {
+    if (!documents.document_set().history(rule_title(topic)).empty()) continue;
+    auto writing = documents.write_own(rule_title(topic), rule_text({topic, time}));
+    const result<> written = co_await std::move(writing);
+    if (!written) break;  // The error has been logged, and the caller tries again.
+    log.info("recreated a lost retention rule from keep.json", {{"topic", topic}});
+  }
+}
+
 }  // namespace
 
 bool serves_store_now(const cluster::member& m) {
@@ -134,11 +146,17 @@ void retention_rule_manager::hand_over() {
 }
 
 env::awaitable<void> retention_rule_manager::run() {
+  boot_time recreate_at{};
   while (true) {
     const bool stopped = co_await env::is_cancelled();
     if (stopped) break;
     const std::uint64_t seen = documents_.version();
     co_await update();
+    const bool has_all_documents = !unsure_until_ && documents_.damaged_file().empty();
+    if (has_all_documents && env_.clock.boot() >= recreate_at) {
+      recreate_at = env_.clock.boot() + ledger_retry_after;
+      co_await recreate_rules(documents_, ledger_.coming(), env_.log);
+    }
     if (save_at_ && env_.clock.boot() >= *save_at_) co_await save();
     if (env_.clock.boot() >= ask_at_ && ledger_.has_pending()) co_await ask_another_store();
     const duration pause = unsure_until_ ? rules_unsure_refresh_every : rules_refresh_every;
