@@ -94,9 +94,15 @@ env::awaitable<void> on_call_team::set_up() {
   rules_ = draw_rules(random_, list->name(), from_unix_ms(now_ms()) + 15s);
   env::task_group sending(world_.loop());
   const line_chooser healthy = [](simulated_rule& rule) { return rule.healthy_lines(); };
-  co_await world_.loop().sleep(5s);
-  send_lines(sending, healthy, 2 * day_ms);  // A rule needs a day of lines to know its patterns.
-  co_await sending.join();
+  // A rule needs a day of lines to know its patterns. A new cluster rejects sessions at first.
+  while (lines_.empty() || book_[lines_.back().number].kept == promise::none) {
+    co_await world_.loop().sleep(2s);
+    const bool cancelled = co_await env::is_cancelled();
+    if (cancelled) co_return;
+    lines_.clear();
+    send_lines(sending, healthy, 2 * day_ms);
+    co_await sending.join();
+  }
   // The list and its rule must go to the same node.
   const http::client client(nodes_.person());
   for (std::size_t i = 0; i < nodes_.size(); ++i) {

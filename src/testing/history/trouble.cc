@@ -96,7 +96,9 @@ void trouble::begin(const fault_event& e) {
         h->step_wall_clock(how_far);
       };
       step(by);
-      return later(e.lasts, [step, by] { step(-by); });
+      // Healing does not correct a clock, but alerts can end only once it is right again.
+      const duration lasts = plan_.alerts ? std::min(e.lasts, (plan_.trouble - e.at) / 2) : e.lasts;
+      return later(lasts, [step, by] { step(-by); });
     }
     case fault::flip:
       return flip(i, e);
