@@ -51,6 +51,22 @@ TEST_CASE("damaged state: a roster is a problem until another store has replaced
   }
 }
 
+TEST_CASE("damaged state: a missing roster is a problem only in a cluster", "[node]") {
+  const std::size_t nodes = GENERATE(1U, 2U);
+  whole_nodes c(nodes);
+  settle(c);
+  REQUIRE(c.send(0, "tea\n"));
+  c.world.run_for(1min);
+  for (std::size_t i = nodes; i-- > 0;) REQUIRE(c.stop(i) == 0);
+  REQUIRE(c.host(0).disk().remove(roster_path));
+  REQUIRE(c.start(0));
+  c.world.run_for(1min);
+  CHECK(warns(c, 0, "roster.json was damaged") == (nodes == 2));
+  if (nodes == 2) REQUIRE(c.start(1));
+  c.world.run_for(30s);
+  CHECK_FALSE(warns(c, 0, "roster.json was damaged"));
+}
+
 TEST_CASE("damaged state: a cutoff in the future is neither loaded nor accepted", "[node]") {
   whole_nodes c(2);
   settle(c);

@@ -105,14 +105,14 @@ class Erase(oklog.Case):
     def test_the_preview_counts_other_lines_that_contain_only_the_value_of_a_condition(self):
         self.start()
         self.n.forward(b'user=alice paid\nalice logged in\n{"owner":"alice"}\nGET /home/alice\nGET /?user=alice\n'
-                       b'mail=a@b.example sent\nGET /?to=a%40b.example\n')
-        oklog.until(lambda: self.count() == 27, "the lines to be stored")
+                       b'mail=a@b.example sent\nGET /?to=a%40b.example\nmail=A@B.EXAMPLE\nto A@b.Example\n')
+        oklog.until(lambda: self.count() == 29, "the lines to be stored")
         for query in (("-where", "user=alice"), ("-search", "user=alice")):
             dry = self.erase(*query, "-dry-run")
             self.assertIn("1 other line contains the condition as plain text", dry)
-            self.assertIn("3 other lines contain the value outside the condition's field", dry)
-        self.assertIn("oklog erase -q alice -dry-run", self.erase("-where", "user=alice", "-dry-run"))
-        self.assertIn("1 other line contains the value", self.erase("-where", "mail=a@b.example", "-dry-run"))
+            self.assertIn("3 other lines contain the value in another place or letter case", dry)
+        self.assertIn("oklog erase -q alice -i -dry-run", self.erase("-where", "user=alice", "-dry-run"))
+        self.assertIn("3 other lines contain the value", self.erase("-where", "mail=a@b.example", "-dry-run"))
         self.assertNotIn("other line", self.erase("-q", "alice", "-dry-run"))
 
     def test_the_saved_query_of_an_erasure_is_deleted_if_the_once_flag_is_set_or_the_erase_end_command_is_run(self):

@@ -1,9 +1,11 @@
 """Damages a stopped node's own files, and follows the advice that the node then gives."""
+import datetime
 import json
 import pathlib
 import re
 import shutil
 import subprocess
+import time
 import unittest
 
 import oklog
@@ -17,6 +19,10 @@ def command(node, verb, *args):
 
 def problems(node):
     return " ".join(json.loads(node.get("/-/status")[2])["attention"])
+
+
+def status_text(node):
+    return " ".join(command(node, "status").stdout.decode().split())
 
 
 def losses(node):
@@ -79,11 +85,30 @@ class DamagedFiles(oklog.Case):
         shutil.copy(backup / "documents.json", store)
         self.assert_healthy(node.start())
 
+    def test_missing_documents_are_a_problem_on_a_node_that_had_only_an_alert(self):
+        node, store = self.started()
+        self.assertEqual(command(node, "alert", "add", "oom", "-q", "OutOfMemory", "-more-than", "0").returncode, 0)
+        oklog.until(lambda: list(store.glob("standing/*")), "the alert's state")
+        node.stop()
+        (store / "documents.json").unlink()
+        self.assertIn("documents.json was damaged", problems(node.start()))
+
+    def test_the_status_names_a_node_that_only_the_roster_knows(self):
+        first, _ = self.started("n1", "-name", "n1")
+        second, store = self.started("n2", "-name", "n2", "-peer", first.addresses["cluster"])
+        oklog.until(lambda: (store / "roster.json").exists() and b'"n1"' in (store / "roster.json").read_bytes(), "n1")
+        first.kill()
+        second.stop()
+        second.start()
+        self.assertRegex(status_text(second), r"Node n1 at \S+ ")
+        self.assertIn("node n1 at ", problems(second))
+
     def test_a_damaged_roster_is_a_problem_until_it_is_deleted(self):
         node, store = self.with_rules()
         node.stop()
         replace(store / "roster.json", b'"floor":0', b'"floor":1')
         self.assertIn("roster.json was damaged", problems(node.start()))
+        self.assertRegex(status_text(node), r"node \S+: its roster.json was damaged")
         (store / "roster.json.damaged").unlink()
         self.assert_healthy(node)
 
@@ -117,12 +142,30 @@ class DamagedFiles(oklog.Case):
         for name, crashes in (("shortened", False), ("shortened", True), ("deleted", False), ("deleted", True)):
             with self.subTest(name, crashes=crashes):
                 node, store = self.started(f"{name}-{crashes}", "-drain-timeout", "1s", verb="ingest")
-                self.assertEqual(oklog.run("forward", "tcp://" + node.durable, stdin=b"tea\n").returncode, 0)
+                self.assertEqual(oklog.run("forward", "tcp://" + node.durable, stdin=b"tea\n" * 3).returncode, 0)
+                sent = time.time()
                 node.kill() if crashes else node.stop()
                 [path] = [store.with_name("ingest") / n for n in node.waiting_segments()]
                 path.unlink() if name == "deleted" else path.write_bytes(path.read_bytes()[:50])
                 node.start()
                 oklog.until(lambda: losses(node) == ["queue_lines_lost"], "the loss to be listed")
+                [entry] = json.loads(node.get("/-/status")[2])["losses"]
+                self.assertEqual(entry["lines"], 3)
+                times = [datetime.datetime.fromisoformat(entry[key]).timestamp() for key in ("from", "to")]
+                self.assertTrue(sent - 60 < times[0] < sent < times[1], entry)
+
+    def test_the_problem_ends_within_seconds_after_the_quarantine_is_emptied(self):
+        node, store = self.started("n1", "-ingest.segment-flush-age", "1h")
+        self.assertEqual(oklog.run("forward", "tcp://" + node.durable, stdin=b"tea\n").returncode, 0)
+        node.kill()
+        [path] = store.with_name("ingest").glob("*.active")
+        path.unlink()
+        self.assertIn("quarantine", status_text(node.start()))
+        [stand_in] = path.with_name("quarantine").iterdir()
+        stand_in.unlink()
+        began = time.monotonic()
+        oklog.until(lambda: "quarantine" not in status_text(node), "the problem to end")
+        self.assertLess(time.monotonic() - began, 20)
 
 
 if __name__ == "__main__":

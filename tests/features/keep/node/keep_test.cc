@@ -327,6 +327,52 @@ TEST_CASE("keep: without its documents, a node expires lines only by the rules i
   CHECK_FALSE(c.has_hour(0, 29));
 }
 
+TEST_CASE("keep: missing documents are treated as damaged, even if keep.json is lost too",
+          "[node]") {
+  keep_cluster c(1);
+  c.start_cluster();
+  c.send_hour(0, c.hour() - 30, 100, "line", "audit");
+  c.send_recent_lines();
+  REQUIRE(c.set(0, "topic=audit&disk=90d").status == 200);
+  c.world.run_for(10s);
+  REQUIRE(c.stop(0) == 0);
+  const std::string dir = c.config[0].st.log.path;
+  REQUIRE(c.host(0).disk().remove(dir + "/documents.json"));
+  const std::string ledger = GENERATE("intact", "damaged", "missing");
+  if (ledger == "damaged") c.host(0).disk().plant_file(dir + "/keep.json", "{");
+  if (ledger == "missing") REQUIRE(c.host(0).disk().remove(dir + "/keep.json"));
+  c.config[0].st.log.retention.retain = 24h;
+  for (int start = 0; start < 2; ++start) {
+    if (start > 0) REQUIRE(c.stop(0) == 0);
+    REQUIRE(c.start(0));
+    c.world.run_for(3min);
+    CHECK_THAT(c.warnings(0), Catch::Contains("documents.json was damaged"));
+    CHECK(c.has_hour(0, 30));
+  }
+}
+
+TEST_CASE("keep: rules that only keep.json has are recreated once the loss is accepted", "[node]") {
+  keep_cluster c(1);
+  c.start_cluster();
+  c.send_hour(0, c.hour() - 30, 100, "line", "audit");
+  c.send_recent_lines();
+  REQUIRE(c.set(0, "topic=audit&disk=90d").status == 200);
+  REQUIRE(c.stop(0) == 0);
+  const std::string dir = c.config[0].st.log.path;
+  c.host(0).disk().plant_file(dir + "/documents.json", "{");
+  c.config[0].st.log.retention.retain = 24h;
+  REQUIRE(c.start(0));
+  REQUIRE(c.host(0).disk().remove(dir + "/documents.json.damaged"));
+  c.world.run_for(20s);
+  REQUIRE(c.stop(0) == 0);
+  c.host(0).disk().plant_file(dir + "/keep.json", "{");
+  REQUIRE(c.start(0));
+  c.world.run_for(3min);
+  CHECK(c.warnings(0) == "[]");
+  CHECK(c.has_hour(0, 30));
+  CHECK(c.ask(0, http::method::del, "/-/keep?topic=audit").status == 200);
+}
+
 TEST_CASE("keep: the size limit applies while the retention rules are lost", "[node]") {
   keep_cluster c(1);
   c.start_cluster();
