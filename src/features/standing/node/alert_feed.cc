@@ -359,7 +359,7 @@ env::awaitable<void> alert_feed::evaluate() {
   if (evaluator_.rule().of_silence()) co_await find_complete();
   if (with_.steps.any() || (!past_given_ && !evaluator_.rule().of_silence())) co_return;
   evaluator_.pass_time(now(), complete_to_, missing_);
-  with_.progress.note_unfired(evaluator_.take_unfired());
+  with_.progress.note_evaluated(evaluator_.take_unfired());
   if (!evaluator_.suspected_silent().empty() && env_.clock.boot() >= ask_at_)
     co_await confirm_silence();
   with_.changed.notify();

@@ -71,6 +71,7 @@ void rule_progress::start(std::int64_t resumed_ms, duration clock_step) {
   progress_.started_ms = std::min(progress_.started_ms, at);
   progress_.complete_ms = std::clamp(progress_.complete_ms, resumed_ms_, at);
   progress_.forget_matches_to(resumed_ms_);
+  evaluated_progress_ = progress_;
   is_started_ = true;
 }
 
@@ -80,9 +81,7 @@ std::int64_t rule_progress::listed_after() const {
 }
 
 void rule_progress::note_match(const ulid& id) {
-  if (std::cmp_less_equal(id.ms(), listed_after())) return;
-  progress_.add_match(id);
-  has_new_matches_ = true;
+  if (std::cmp_greater(id.ms(), listed_after())) progress_.add_match(id);
 }
 
 void rule_progress::note_old_match(const ulid& id) {
@@ -94,13 +93,15 @@ void rule_progress::note_old_match(const ulid& id) {
 void rule_progress::note_tally(std::uint64_t newest_ms) {
   if (std::cmp_less_equal(newest_ms, listed_after())) return;
   progress_.forget_matches_to(static_cast<std::int64_t>(newest_ms));
-  has_new_matches_ = true;
 }
 
 // While the rule catches up, it finds periods again that were evaluated before the interruption.
-void rule_progress::note_unfired(const standing::time_range_set& periods) {
+void rule_progress::note_evaluated(const standing::time_range_set& unfired) {
+  has_new_matches_ = has_new_matches_ || evaluated_progress_.matches != progress_.matches ||
+                     evaluated_progress_.listed_after_ms != progress_.listed_after_ms;
+  evaluated_progress_ = progress_;
   const bool is_catching_up = is_interrupted_ || unchecked_ || env_.clock.boot() > next_note_due_;
-  for (const range& period : periods.all()) {
+  for (const range& period : unfired.all()) {
     const bool was_evaluated =
         is_catching_up && period.end <= progress_.complete_ms - in_milliseconds(rule_.delay);
     const bool is_new = period.begin > std::max(progress_.started_ms, resumed_ms_) &&
@@ -238,7 +239,7 @@ void rule_progress::add_changes(standing::alert_state& changes, bool is_last) {
 }
 
 void rule_progress::add_everything(standing::alert_state& state) const {
-  state.progress.merge(progress_);
+  state.progress.merge(lists_matches_ ? evaluated_progress_ : progress_);
   state.missed.merge(missed_);
 }
 

@@ -37,7 +37,8 @@ class rule_progress {
   void note_old_match(const ulid& id);
   // Notes that matches up to this timestamp were reported as late without their IDs.
   void note_tally(std::uint64_t newest_ms);
-  void note_unfired(const standing::time_range_set& periods);
+  // Notes that the matches so far have been evaluated, and the periods that were over by then.
+  void note_evaluated(const standing::time_range_set& unfired);
   // Notes that the rule has read all lines so far. The next call is due within `interval`.
   void note_complete(duration interval);
   void note_interrupted() { is_interrupted_ = true; }
@@ -69,6 +70,8 @@ class rule_progress {
   const bool lists_matches_;
   const standing::working_hours* hours_ = nullptr;
   standing::saved_progress progress_;
+  // A match may be saved as seen only together with the alert that it fires.
+  standing::saved_progress evaluated_progress_;
   standing::missed_period missed_;
   std::int64_t resumed_ms_ = 0;
   bool is_started_ = false;
