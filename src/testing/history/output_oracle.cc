@@ -25,6 +25,9 @@ std::string output_oracle::new_line(wall_time time, std::string_view word) {
 }
 
 void output_oracle::note_expired(wall_time time) {
+  for (const auto& [line, timestamp] : lines_) {
+    if (timestamp < time) expired_.insert(line);
+  }
   std::erase_if(acknowledged_, [&](const std::string& line) { return lines_.at(line) < time; });
 }
 
@@ -56,7 +59,9 @@ result<> output_oracle::note_delivery(const std::string& name, const ulid& id,
   delivery& record = out.records[id];
   if (record.times > 0) ++repeats_;
   if (++record.times > deliveries_max) return broken(" " + std::to_string(record.times) + " times");
-  if (record.confirmed && !may_repeat(id, *record.confirmed, now))
+  // After a power failure, an ingester may replay its queue and store expired lines a second time.
+  const bool may_be_stored_again = expired_.contains(line) && fault_ && now <= fault_->to;
+  if (record.confirmed && !may_be_stored_again && !may_repeat(id, *record.confirmed, now))
     return broken(" again, although it had sent that line at " + format_rfc3339(*record.confirmed));
   if (!confirmed) return {};
   if (!record.confirmed) record.confirmed = now;

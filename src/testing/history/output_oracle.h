@@ -60,6 +60,7 @@ class output_oracle {
 
   std::map<std::string, wall_time> lines_;
   std::set<std::string> acknowledged_;
+  std::set<std::string> expired_;
   std::map<std::string, output> outputs_;
   std::optional<period> fault_;  // The most recent fault.
   std::uint64_t deliveries_ = 0;
