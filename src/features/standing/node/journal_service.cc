@@ -23,6 +23,7 @@ constexpr unsigned rounds_to_settle = 6;
 // A journal is copied to this many stores, so the next owner has it even after several failures.
 constexpr std::size_t spread_max = 5;
 constexpr std::size_t drained_replicas = 2;
+constexpr duration hand_over_poll = std::chrono::milliseconds(10);
 constexpr duration journal_fetch_wait = std::chrono::seconds(8);
 // These constants limit concurrent operations. Otherwise, thousands of jobs that start or fire
 // together would exhaust the thread pool and other stores' connections, and lose state to timeouts.
@@ -204,6 +205,21 @@ env::awaitable<void> journal_service::run() {
   co_await exchanges_.join();
 }
 
+// A journal's other replica may be on a store that has only just left too.
+env::awaitable<void> journal_service::hand_over(duration longest) {
+  leaving_ = true;
+  note_member_changes();
+  env::task_group offers(env_.loop);
+  for (auto& [id, all] : due_exchanges()) offers.spawn(exchange(peers_.at(id), std::move(all)));
+  const boot_time end = env_.clock.boot() + longest;
+  for (bool stopped = false; !stopped && offers.size() > 0 && env_.clock.boot() < end;) {
+    co_await env_.loop.sleep(hand_over_poll);
+    stopped = co_await env::is_cancelled();
+  }
+  offers.stop();
+  co_await offers.join();
+}
+
 env::awaitable<void> journal_service::find_journals() {
   const auto all = co_await list_journals();
   if (!all) co_return;  // The next round will try again.
@@ -277,7 +293,7 @@ std::shared_ptr<replicated_journal> journal_service::running(const api::journal_
 // and at once if the job has stopped or is about to move. After a change, every store does so.
 std::map<ulid, std::vector<journal_service::journal_exchange>> journal_service::due_exchanges() {
   const unsigned calm_rounds = round_ - changed_round_;
-  const bool unsettled = calm_rounds <= rounds_to_settle || is_draining_(store());
+  const bool unsettled = calm_rounds <= rounds_to_settle || is_draining_(store()) || leaving_;
   const bool retrying = std::ranges::any_of(peers_, [](const auto& p) { return p.second->failed; });
   std::map<ulid, std::vector<journal_exchange>> due;
   for (const auto& [which, disk] : disks_) {
@@ -294,7 +310,8 @@ std::map<ulid, std::vector<journal_service::journal_exchange>> journal_service::
       const peer_progress& progress = *peers_.at(peer.id);
       const auto known = progress.writes.find(which);
       const bool offered = known != progress.writes.end();
-      if (progress.busy || (offered && known->second == disk->own_writes() + disk->peer_writes()))
+      if ((progress.busy && !leaving_) ||
+          (offered && known->second == disk->own_writes() + disk->peer_writes()))
         continue;
       const bool is_owner = peer.id == all.front().id && rank_(which.title, peer.id, store());
       const bool is_regular = job && !job->is_replica(peer.id) && round_ % rounds_to_spread == 0;

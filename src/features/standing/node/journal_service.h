@@ -44,6 +44,8 @@ class journal_service final : public api::journal_host {
   std::unique_ptr<state_journal> open(const document::title& of, const ulid& born);
   // Keeps replicas up to date and removes obsolete journals until the task is cancelled.
   env::awaitable<void> run();
+  // Offers the latest entries to the other stores before this one stops, for at most `longest`.
+  env::awaitable<void> hand_over(duration longest);
 
   // Keeps erased lines out of future writes to alert journals. `source` must outlive this object.
   void use_erasures(const erasure_source& source) { erasures_ = &source; }
@@ -110,6 +112,7 @@ class journal_service final : public api::journal_host {
   std::map<ulid, std::pair<std::uint64_t, bool>> stores_;
   std::map<ulid, std::shared_ptr<peer_progress>> peers_;
   unsigned changed_round_ = 0;  // The round in which `stores_` last changed.
+  bool leaving_ = false;
   env::task_group exchanges_;
   turns reads_;
   turns writes_;

@@ -18,6 +18,8 @@
 namespace oklog::node {
 namespace {
 
+constexpr duration journal_hand_over_max = std::chrono::seconds(2);
+
 // An older node would treat several fields as one field name and count nothing (rule K30).
 result<> check_nodes_combine(std::string_view text, const new_formats& formats) {
   TRY_LET(const standing::alert_rule rule, standing::parse_alert(text));
@@ -213,7 +215,9 @@ void standing_feature::add_status(api::node_status& s) const {
 }
 
 env::awaitable<void> standing_feature::drain() {
-  return scheduler_.drain(std::min(job_stop_timeout, core_.settings.drain_timeout / 2));
+  const duration patience = core_.settings.drain_timeout;
+  co_await scheduler_.drain(std::min(job_stop_timeout, patience / 2));
+  if (journals_) co_await journals_->hand_over(std::min(journal_hand_over_max, patience / 10));
 }
 
 }  // namespace oklog::node

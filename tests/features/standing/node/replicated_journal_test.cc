@@ -358,3 +358,15 @@ TEST_CASE("A6: a drain is pending until two other stores have each journal", "[n
   w.world.run_for(30s);
   CHECK(leaving.pending_journals() == 0);
 }
+
+TEST_CASE("A6: a store that stops passes on the entries whose replica has just left", "[node]") {
+  note_world w(3);
+  REQUIRE(w.add(*w.open(0), "position"));
+  w.end(1);
+  w.tell();
+  w.world.run(w.stores[0]->keeper->hand_over(2s));
+  w.end(0);
+  w.tell();
+  CHECK(w.world.elapsed() < 1s);
+  CHECK(w.read(*w.open(2)) == note_texts{"position"});
+}
