@@ -67,6 +67,7 @@ bool announcement_log::announce(const pending_notice& firing) {
   set_open_stages(id, announcement::superseded);
   sent.undelivered_key = key_prefix_ + std::to_string(++announcements_);
   set_stage(id, sent.undelivered_key, announcement::open);
+  unwritten_[sent.undelivered_key] = changes_.at(sent.undelivered_key);
   return true;
 }
 
@@ -143,6 +144,11 @@ void announcement_log::forget_old(std::int64_t now) {
     });
     at = sent.stages.empty() ? alerts_.erase(at) : std::next(at);
   }
+}
+
+announcement_map announcement_log::take_unwritten() {
+  is_writing_ = is_writing_ || !unwritten_.empty();
+  return std::exchange(unwritten_, {});
 }
 
 announcement_map announcement_log::take_changes() {

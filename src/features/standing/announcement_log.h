@@ -42,6 +42,11 @@ class announcement_log {
   // Gives up on old resolutions, and forgets the announcements that no longer matter.
   void forget_old(std::int64_t now);
 
+  // Returns the new announcements, which must reach the local disk even if no other store responds.
+  announcement_map take_unwritten();
+  void note_written() { is_writing_ = false; }
+  bool is_written() const { return unwritten_.empty() && !is_writing_; }
+
   announcement_map take_changes();
   announcement_map everything() const;
   // Call this once the result of take_changes() is saved, or if it cannot be saved.
@@ -70,6 +75,8 @@ class announcement_log {
   std::map<std::string, alert_id> ids_;  // The alert of each key.
   announcement_map changes_;
   bool is_saving_ = false;
+  announcement_map unwritten_;
+  bool is_writing_ = false;
 };
 
 }  // namespace oklog::standing

@@ -107,6 +107,7 @@ class alert_job final : public standing_job {
   env::awaitable<void> obey_erasures();
   void open_senders();
   env::awaitable<void> send_after_replaced(alert_sender& sender);
+  env::awaitable<void> write_announcements();
   env::awaitable<void> save_state();
   env::awaitable<bool> write_changes();
   env::awaitable<void> write_whole();
@@ -234,6 +235,7 @@ env::awaitable<void> alert_job::judge() {
       env::every(env_.loop, others_state_read_every, [this] { return merge_others_state(); }));
   for (const auto& t : senders_) sending.spawn(send_after_replaced(*t));
   saving.spawn(save_state());
+  saving.spawn(write_announcements());
   bool cancelled = false;
   while (!stopping_ && !cancelled) {
     co_await changed_.wait();
@@ -347,6 +349,23 @@ void alert_job::open_senders() {
     senders_.push_back(std::make_unique<alert_sender>(
         env_, who_, evaluator_, announced_, i, std::move(*to), changed_,
         alert_changes(env_, client_, own_api_, erasures_)));
+  }
+}
+
+// During a split, save_state() can wait for other stores for longer than a notification may wait.
+env::awaitable<void> alert_job::write_announcements() {
+  bool cancelled = false;
+  while (!senders_done_ && !cancelled) {
+    standing::alert_state entry;
+    entry.announced = announced_.take_unwritten();
+    if (entry.announced.empty()) {
+      co_await changed_.wait();
+    } else {
+      (void)co_await journal_.add_locally(entry.encode());  // save_state() reports a failing disk.
+      announced_.note_written();
+      changed_.notify();
+    }
+    cancelled = co_await env::is_cancelled();
   }
 }
 

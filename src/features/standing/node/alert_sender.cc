@@ -16,8 +16,9 @@ namespace {
 
 // The sender waits this long for more alerts, so that the alerts of one outage are sent together.
 constexpr duration grouping_delay = std::chrono::milliseconds(250);
-// A notification is sent after this long even if its announcement has not been saved yet.
-constexpr duration announcement_wait = std::chrono::seconds(1);
+// A notification waits this long for its announcement to reach another store and the local disk.
+constexpr duration announcement_replica_wait = std::chrono::seconds(1);
+constexpr duration announcement_disk_wait = std::chrono::seconds(5);
 constexpr duration refused_again = std::chrono::minutes(5);
 // After this many consecutive rejections, assume that the receiver is at fault, not a single alert.
 constexpr unsigned refusals_in_a_row = 3;
@@ -164,7 +165,7 @@ std::vector<standing::pending_notice> alert_sender::pending() const {
 
 // Saves which alerts are about to be sent, so that they are resolved even if this node then fails.
 env::awaitable<void> alert_sender::announce() {
-  const boot_time deadline = env_.clock.boot() + announcement_wait;
+  const boot_time begun = env_.clock.boot();
   bool is_waiting = false;
   while (true) {
     const std::vector<standing::pending_notice> batch = next();
@@ -176,7 +177,10 @@ env::awaitable<void> alert_sender::announce() {
     }
     if (has_added) changed_.notify();
     is_waiting = is_waiting || has_added;
-    if (!is_waiting || announced_.is_saved() || env_.clock.boot() >= deadline) co_return;
+    const boot_time deadline =
+        begun + (announced_.is_written() ? announcement_replica_wait : announcement_disk_wait);
+    const bool is_saved = announced_.is_saved() && announced_.is_written();
+    if (!is_waiting || is_saved || env_.clock.boot() >= deadline) co_return;
     (void)co_await changed_.wait_for(deadline - env_.clock.boot());
     const bool cancelled = co_await env::is_cancelled();
     if (cancelled) co_return;

@@ -75,6 +75,9 @@ class journal_handle final : public state_journal {
     CO_TRY(co_await mine.wait());
     co_return co_await all_->add(std::move(piece));
   }
+  env::awaitable<result<>> add_locally(std::string piece) override {
+    return all_->add_locally(std::move(piece));
+  }
   env::awaitable<result<>> replace(std::string whole) override {
     std::string replaced = all_->seen();  // The job may read further entries during the wait.
     turn mine(writes_);

@@ -114,6 +114,15 @@ env::awaitable<result<>> replicated_journal::add(std::string bytes) {
   co_return co_await find_replica();
 }
 
+env::awaitable<result<>> replicated_journal::add_locally(std::string bytes) {
+  std::vector<checkpoint_entry> one(1);
+  one[0].id = piece_id(writer_, ++last_);
+  one[0].bytes = std::move(bytes);
+  seen_.add(one[0].id);
+  loose_ += one[0].bytes.size();
+  co_return co_await disk_->add(std::move(one));
+}
+
 env::awaitable<result<>> replicated_journal::replace(std::string whole, std::string replaced) {
   const std::size_t before = loose_;
   std::vector<checkpoint_entry> one(1);

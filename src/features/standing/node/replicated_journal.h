@@ -39,6 +39,7 @@ class replicated_journal {
   env::awaitable<result<std::vector<std::string>>> read_new() { return read_disk(true); }
   bool has_read(const ulid& store) const { return read_.contains(store); }
   env::awaitable<result<>> add(std::string bytes);
+  env::awaitable<result<>> add_locally(std::string bytes);
   // Returns the encoded IDs of the entries that the job has read or added.
   std::string seen() const { return seen_.encode(); }
   // `replaced` must be the value that seen() had when the job encoded `whole`.

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "oklog/base/result.h"
@@ -27,6 +28,9 @@ class state_journal {
   // Returns once the entry is on the local disk and, if another store is up, on that store's disk.
   // Errors: io, no_space, cancelled.
   virtual env::awaitable<result<>> add(std::string piece) = 0;
+  // Returns once the entry is on the local disk, even while add() is waiting for another store. The
+  // caller must also pass its contents to add().
+  virtual env::awaitable<result<>> add_locally(std::string piece) { return add(std::move(piece)); }
   // Saves an entry that contains the whole state and replaces all entries that this job has
   // read or added so far. See add().
   virtual env::awaitable<result<>> replace(std::string whole) = 0;
