@@ -363,12 +363,13 @@ std::string node_label(const coverage_gap& gap, const node_reports& all, const s
   const auto known = std::ranges::find(all, gap.node, &node_report::id);
   const bool has_name = known != all.end() && !known->name.empty();
   if (has_name) return v.nodes[static_cast<std::size_t>(known - all.begin())].label;
-  // A node that only the roster knows appears in the gap's sentence as "ID (NAME)".
-  const std::size_t id_at = gap.text.find(gap.node + " (");
-  if (gap.node.empty() || id_at == std::string::npos) return gap.node;
-  const std::size_t name_at = id_at + gap.node.size() + 2;
-  const std::string name = gap.text.substr(name_at, gap.text.find(')', name_at) - name_at);
-  return std::ranges::count(all, name, &node_report::name) == 0 ? name : gap.node;
+  // If only the roster knows the node, a notice about it has the name.
+  for (const notice& n : v.problems) {
+    std::string name = value_in(n, "node_name");
+    if (name.empty() || value_in(n, "id") != gap.node) continue;
+    if (std::ranges::count(all, name, &node_report::name) == 0) return name;
+  }
+  return gap.node;
 }
 
 // Returns the gap's sentence, with the node's name in place of its ID.

@@ -116,13 +116,7 @@ env::awaitable<result<>> process::impl::open() {
   auto opening = gossip_.open(std::move(before));
   CO_TRY(co_await std::move(opening));
   co_await erasures_->begin(self_id(), *formats_, gossip_.may_be_missed());
-  if (storer_) {
-    CO_TRY(co_await mark_missing_documents(env_, *storer_, !gossip_.may_be_missed()));
-  }
-  documents_ = std::make_unique<document_keeper>(env_, members_, authorizer_, registry_);
-  CO_TRY(co_await documents_->open(home, self_id()));
-  documents_->add_saved_kinds(
-      [this] { return formats_->outdated(cluster::documents_v2_format).empty(); });
+  CO_TRY(co_await open_documents(home));
   CO_TRY(co_await open_lists(home));
   co_await losses_.open(home);
   if (ingester_) co_await report_queue_losses(env_, *ingester_);
@@ -132,6 +126,17 @@ env::awaitable<result<>> process::impl::open() {
     CO_TRY(co_await f->open());
   }
   co_return co_await authorizer_.open();
+}
+
+env::awaitable<result<>> process::impl::open_documents(std::string home) {
+  if (storer_) {
+    CO_TRY(co_await mark_missing_documents(env_, *storer_, !gossip_.may_be_missed()));
+  }
+  documents_ = std::make_unique<document_keeper>(env_, members_, authorizer_, registry_);
+  CO_TRY(co_await documents_->open(home, self_id()));
+  documents_->add_saved_kinds(
+      [this] { return formats_->outdated(cluster::documents_v2_format).empty(); });
+  co_return result<>{};
 }
 
 env::awaitable<void> process::impl::find_denied_files() {

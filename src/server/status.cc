@@ -231,6 +231,13 @@ api::node_status status_reporter::now() const {
       // The current members come first, so that a replacement keeps its predecessor's name.
       n.text = cluster::with_node_names(std::move(n.text), of_.members->all());
       n.text = cluster::with_node_names(std::move(n.text), remembered);
+      // `oklog status` rewords these notices, and has no other source for such a node's name.
+      const auto id = n.values.find("id");
+      if (id == n.values.end() || !n.code.starts_with("member_")) continue;
+      const std::string name = cluster::with_node_names(id->second, remembered);
+      if (name != cluster::with_node_names(id->second, of_.members->all())) {
+        n.values.emplace("node_name", name);
+      }
     }
   }
   return s;

@@ -221,7 +221,7 @@ TEST_CASE("erasure: a search for an erasure's values drops the field names of eq
   const auto as_values = [](const parameters& asked) {
     return question_flags(question_as_values(erasure_of(asked).value()));
   };
-  CHECK(as_values({{"where", "user=alice"}}) == "-q alice");
+  CHECK(as_values({{"where", "user=alice"}}) == "-q alice -i");
   CHECK(as_values({{"where", "a=1"}, {"where", "b=2"}, {"topic", "web"}}) ==
         "-q 1 -and 2 -topic web");
   CHECK(as_values({{"search", "user=alice paid"}}) == R"(-search '"alice" paid')");
