@@ -495,6 +495,11 @@ void alert_evaluator::review(const alert_key& about, live_alert& a, const measur
   }
   if (about.starts_with('=')) note_unfired(a.is, by, period);
   if (!ever || last.end <= by.at) return;
+  if (about.starts_with('=') && last.begin > now && !has_line_from(about.substr(1), last.begin)) {
+    // A node whose clock was ahead has saved this period.
+    a.is.held.forget_after(now);
+    return;
+  }
   if (last.end <= period.begin && !rule_.of_calc()) return;
   if (by.lasting > 0 && std::min(last.end, by.upto) - last.begin < by.lasting) {
     note_pending(about, a);
@@ -503,6 +508,12 @@ void alert_evaluator::review(const alert_key& about, live_alert& a, const measur
   } else {
     fire(about, a, now);
   }
+}
+
+bool alert_evaluator::has_line_from(const std::string& value, std::int64_t time) const {
+  const auto found = values_.find(value);
+  return found != values_.end() && !found->second.window.empty() &&
+         found->second.window.newest() >= time;
 }
 
 // A rule that was interrupted may find that its condition was true and has become false again.

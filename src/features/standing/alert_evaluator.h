@@ -147,6 +147,7 @@ class alert_evaluator final : public alert_source {
   void forget_old(std::int64_t now);
   void find_silence(std::int64_t now);
   void review(const alert_key& about, live_alert& a, const measure& by, std::int64_t now);
+  bool has_line_from(const std::string& value, std::int64_t time) const;
   void note_unfired(const alert_record& r, const measure& by, const hours_stretch& period);
   void review_all(std::int64_t now);
   void review_unjudged(std::int64_t now, const std::vector<std::string>& missing);

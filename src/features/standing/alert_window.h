@@ -38,6 +38,9 @@ class time_range_set {
   void forget_before(std::int64_t end) {
     std::erase_if(spans_, [end](const time_range_ms& s) { return s.end < end; });
   }
+  void forget_after(std::int64_t begin) {
+    std::erase_if(spans_, [begin](const time_range_ms& s) { return s.begin > begin; });
+  }
 
   bool empty() const { return spans_.empty(); }
   // REQUIRES: the set is not empty.

@@ -44,7 +44,11 @@ class announcement_log {
 
   // Returns the new announcements, which must reach the local disk even if no other store responds.
   announcement_map take_unwritten();
-  void note_written() { is_writing_ = false; }
+  void note_written(bool has_succeeded) {
+    is_writing_ = false;
+    has_write_failed_ = !has_succeeded;
+  }
+  bool has_write_failed() const { return has_write_failed_; }
   bool is_written() const { return unwritten_.empty() && !is_writing_; }
 
   announcement_map take_changes();
@@ -77,6 +81,7 @@ class announcement_log {
   bool is_saving_ = false;
   announcement_map unwritten_;
   bool is_writing_ = false;
+  bool has_write_failed_ = false;
 };
 
 }  // namespace oklog::standing

@@ -42,6 +42,7 @@ struct notification {
   std::int64_t received_ms = 0;  // This is the time on the sender's clock.
   duration received{};
   bool was_answered = false;  // False if the sender may not know that it was delivered.
+  bool is_unsaved = false;    // True if the sender warned that its disk failed to save it.
   std::size_t sender = 0;
   std::string sender_id;
 };

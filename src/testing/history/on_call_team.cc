@@ -186,7 +186,7 @@ env::awaitable<void> on_call_team::change(simulated_rule& rule) {
     model.excused.add({begin_ms, far_future_ms});
   }
   co_await edit(model.name, patch);
-  if (rule.change == rule_change::mute && plan_.calm) {
+  if (rule.change == rule_change::mute && plan_.calm && !healed_at_) {
     model.muted = {world_.elapsed() + rule_change_time,
                    world_.elapsed() + lasts - std::chrono::milliseconds(skew_ms()) - 1s};
   }
@@ -251,18 +251,20 @@ void on_call_team::heal() {
   healed_at_ = world_.elapsed();
   pager_.heal();
   for (simulated_rule& rule : rules_) {
-    // The clocks are about to be set forward, which hides an incident that has only just begun.
+    // The clocks are about to be set forward. This ends mutes, and hides a very recent incident.
+    auto& muted = rule.history.muted;
+    if (muted) muted->second = std::min(muted->second, *healed_at_);
     if (rule.history.kind == rule_kind::more_than && rule.history.for_ms == 0) continue;
     if (rule.history.kind == rule_kind::new_patterns) continue;
     rule.history.excused.add({now_ms() - skew_ms(), far_future_ms});
   }
 }
 
-// An alert is exempt if it cannot have been saved anywhere but on a disk that was then lost.
+// An alert is exempt if its sender's disk failed to save it, or was lost afterwards.
 std::string on_call_team::unended_alert() const {
   for (const simulated_rule& rule : rules_) {
     for (const notification& sent : alert_oracle(rule.history, skew_ms()).open_alerts()) {
-      if (pager_.store_id(sent.sender) != sent.sender_id) continue;
+      if (sent.is_unsaved || pager_.store_id(sent.sender) != sent.sender_id) continue;
       return rule.history.name + ": " + describe(sent) + ", has not been resolved";
     }
   }

@@ -26,6 +26,17 @@ notification read_notification(const json& body) {
   return sent;
 }
 
+bool has_warned_since(const sim::host& sender, const std::string& rule, duration start) {
+  const auto& log = sender.log();
+  for (auto line = log.rbegin(); line != log.rend() && line->at >= start; ++line) {
+    if (line->text.find("a notification that is not on disk") != std::string::npos &&
+        line->text.find("alert=" + rule) != std::string::npos) {
+      return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 pager::pager(sim::world& world, fleet& nodes, const plan& p, recorder record)
@@ -86,6 +97,8 @@ env::awaitable<result<>> pager::receive(const http::request& r, http::responder&
     if (nodes_.host(i).ip() == out.client().ip) sent.sender = i;
   }
   sent.sender_id = store_id(sent.sender);
+  sent.is_unsaved = has_warned_since(nodes_.host(sent.sender), text_in(body, "name"),
+                                     sent.received - std::chrono::seconds(10));
   sent.received_ms = unix_ms(nodes_.host(sent.sender).env().clock.now());
   host_.env().log.info("notification", {{"rule", text_in(body, "name")},
                                         {"event", describe(sent)},

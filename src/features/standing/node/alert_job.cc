@@ -361,8 +361,8 @@ env::awaitable<void> alert_job::write_announcements() {
     if (entry.announced.empty()) {
       co_await changed_.wait();
     } else {
-      (void)co_await journal_.add_locally(entry.encode());  // save_state() reports a failing disk.
-      announced_.note_written();
+      const result<> written = co_await journal_.add_locally(entry.encode());
+      announced_.note_written(written.has_value());
       changed_.notify();
     }
     cancelled = co_await env::is_cancelled();

@@ -180,11 +180,16 @@ env::awaitable<void> alert_sender::announce() {
     const boot_time deadline =
         begun + (announced_.is_written() ? announcement_replica_wait : announcement_disk_wait);
     const bool is_saved = announced_.is_saved() && announced_.is_written();
-    if (!is_waiting || is_saved || env_.clock.boot() >= deadline) co_return;
+    if (!is_waiting) co_return;
+    if (is_saved || env_.clock.boot() >= deadline) break;
     (void)co_await changed_.wait_for(deadline - env_.clock.boot());
     const bool cancelled = co_await env::is_cancelled();
     if (cancelled) co_return;
   }
+  if (announced_.is_written() && !announced_.has_write_failed()) co_return;
+  env_.log.warn(
+      "sending a notification that is not on disk, so it may stay unresolved if this node fails",
+      {{"alert", who_.name}});
 }
 
 std::vector<standing::pending_notice> alert_sender::next() const {
