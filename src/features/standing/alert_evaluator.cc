@@ -569,6 +569,7 @@ void alert_evaluator::fire(const alert_key& about, live_alert& a, std::int64_t n
   }
   r.turn = r.fired = next_turn(r, now, true);
   r.notified.clear();
+  r.ended_muted = false;
   // A condition that outlasts a break needs a new start time, which determines the alert's ID.
   r.since = std::max(r.held.last().begin, period.begin);
   if (!r.reason.empty()) r.since = std::max(r.since, r.resolved);
@@ -619,6 +620,7 @@ void alert_evaluator::review_notices(std::int64_t now) {
       if (told >= a.is.fired) continue;
       // A receiver that missed the resolution of an earlier alert must still be notified of it.
       told = was_told_firing(told) ? a.is.fired : a.is.turn;
+      a.is.ended_muted = true;
       changed_.insert(about);
     }
   }

@@ -46,6 +46,7 @@ constexpr json_struct alert_record_json([](auto& f, auto& r) {
   f.optional("lines", r.lines);
   f.optional("missing", r.missing);
   f.optional("notified", r.notified);
+  f.optional("muted", r.ended_muted);
   f.optional("quotes", r.quotes);
   f.optional("reason", r.reason);
   f("resolved", r.resolved);
@@ -137,6 +138,7 @@ void alert_record::merge(const alert_record& other) {
     since = std::min(since, other.since);
     fired = std::max(fired, other.fired);
     resolved = std::max(resolved, other.resolved);
+    ended_muted = ended_muted || other.ended_muted;
     if (details(*this) < details(other)) details(*this) = details(other);
     for (const auto& [target, at] : other.notified) {
       notified[target] = std::max(notified[target], at);
@@ -145,6 +147,7 @@ void alert_record::merge(const alert_record& other) {
     std::tie(turn, fired, since, resolved, notified) =
         std::tie(other.turn, other.fired, other.since, other.resolved, other.notified);
     details(*this) = details(other);
+    ended_muted = other.ended_muted;
   }
   for (const auto& [target, last] : other.told) {
     std::uint64_t& known = told[target];

@@ -61,6 +61,8 @@ struct alert_record : alert_samples {
   // For rules with reminders, when each receiver was last notified of the alert's current state.
   std::map<std::string, std::int64_t> notified = {};
   std::string reason = {};  // One of the codes above if the alert is resolved. Usually empty.
+  // True if `told` was advanced without a notification, because the alert ended during a mute.
+  bool ended_muted = false;
 
   bool fires() const { return turn % 2 == 1; }
   void merge(const alert_record& other);

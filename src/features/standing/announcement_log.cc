@@ -46,9 +46,8 @@ void announcement_log::close_resolved_by_older_version() {
   for (const auto& [id, sent] : alerts_) {
     const auto& [about, target, since] = id;
     const alert_record* const record = source_.find_record(about);
-    if (record == nullptr || record->since != since || sent.has_stage(announcement::resolved)) {
-      continue;
-    }
+    if (record == nullptr || record->since != since || record->ended_muted) continue;
+    if (sent.has_stage(announcement::resolved)) continue;
     const auto told = record->told.find(target);
     if (told != record->told.end() && told->second > record->fired &&
         !was_told_firing(told->second)) {

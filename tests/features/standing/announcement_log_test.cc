@@ -84,6 +84,19 @@ TEST_CASE("A2: an earlier alert stays open while resolving it would end the curr
   CHECK(log.leftovers({}).size() == 2);
 }
 
+TEST_CASE("A4: a resolution from an older version is not repeated, but a muted one is sent",
+          "[standing]") {
+  single_alert alert;
+  alert.fire(1000);
+  alert_record& record = alert.current.value();
+  record.turn = record.told[target_key("http://hook/")] = 2;
+  record.ended_muted = GENERATE(false, true);
+  announcement_log log(alert, 2);
+  log.load(announced_by(1, 1000));
+  log.close_resolved_by_older_version();
+  CHECK(log.leftovers({}).size() == (record.ended_muted ? 1 : 0));
+}
+
 TEST_CASE("A2: a resolution that cannot be delivered for a day is forgotten", "[standing]") {
   const single_alert alert;
   announcement_log log(alert, 2);
