@@ -100,10 +100,12 @@ TEST_CASE("prediction: the notice about a node that is down tells the operator w
   CHECK(missing_member_notices(w).empty());
 }
 
-TEST_CASE("prediction: a missing node is no longer reported once all its lines have expired",
-          "[node]") {
+TEST_CASE(
+    "prediction: only a node that stopped cleanly is no longer reported once its lines expire",
+    "[node]") {
   prediction_world w;
   cluster::ingester_entry gone;
+  gone.stopped = GENERATE(true, false);  // Otherwise it may be cut off, and still accept lines.
   gone.id = D;
   gone.api = "10.0.0.9:7650";
   gone.away_ms = gone.low_water.ms = w.to_ms - window_ms * 24 * 10;
@@ -113,7 +115,7 @@ TEST_CASE("prediction: a missing node is no longer reported once all its lines h
   e.floor = w.to_ms / window_ms - std::uint64_t{7} * 24;
   ++e.revision;
   REQUIRE(w.roster.put(e));
-  CHECK(missing_member_notices(w).empty());
+  CHECK(missing_member_notices(w).empty() == gone.stopped);
 }
 
 TEST_CASE(
