@@ -1,7 +1,10 @@
 #include "server/link_watch.h"
 
+#include <array>
+
 #include "node/cluster/ask_members.h"
 #include "node/notices.h"
+#include "oklog/api/call.h"
 #include "oklog/cluster/node_name.h"
 
 namespace oklog::node {
@@ -9,6 +12,18 @@ namespace {
 
 constexpr duration link_probe_interval = std::chrono::seconds(1);
 constexpr duration link_probe_timeout = std::chrono::seconds(5);
+constexpr std::uint64_t link_probe_bytes_max = 1 << 20;
+constexpr std::array<api::refusal_rule, 2> link_probe_refusals{
+    {{429, errc::busy}, {503, errc::busy}}};
+
+// Every role serves this small internal route. On a public route, a node without the keyring would
+// be listed as a client that has no token.
+env::awaitable<result<std::string>> send_probe(env::environment env, const cluster::member& peer) {
+  const http::client client(env, api::peer_timeouts(link_probe_timeout));
+  return api::call(
+      client, api::get_request(http::url_of(format(peer.data.api()), "/-/drop/_own")),
+      {.bytes_max = link_probe_bytes_max, .node = peer.id, .rules = link_probe_refusals});
+}
 
 }  // namespace
 
@@ -37,9 +52,8 @@ env::awaitable<void> link_watch::probe() {
   std::erase_if(suspects_, [this](const ulid& id) { return members_.find(id) == nullptr; });
   std::vector<cluster::member> running = members_.others(
       [this](const cluster::member& m) { return in_service(m) && suspects_.contains(m.id); });
-  // Nodes of every role and version serve their status, and it contains their ID.
   member_question<std::string> request = [this](const cluster::member& m) {
-    return api::ask_status(env_, format(m.data.api()));
+    return send_probe(env_, m);
   };
   auto probing = ask_members(env_.loop, std::move(running), link_probe_timeout, std::move(request));
   const auto responses = co_await std::move(probing);
@@ -47,12 +61,12 @@ env::awaitable<void> link_watch::probe() {
   if (stopped) co_return;
   failures_.clear();
   for (const auto& [peer, response] : responses) {
-    if (!response) {
-      failures_[peer.id] = response.error().what;
-    } else if (text_in(parse_json(*response), "node") != format(peer.id)) {
-      failures_[peer.id] = "a different process responds at that address";
-    } else {
+    // A node that is starting, or is too old for the route, has still been reached.
+    if (response || response.error().code == errc::busy ||
+        response.error().code == errc::not_found) {
       suspects_.erase(peer.id);
+    } else {
+      failures_[peer.id] = response.error().what;
     }
   }
 }
