@@ -299,7 +299,10 @@ bool roster::merge(const roster& other, const ulid& own, formats in_force) {
   for (const auto& [id, r] : other.retired_) {
     news |= retire(id, {r.epoch, is_old(r, floor) ? 0 : r.loss_ms, r.elsewhere, r.returned_ms});
   }
-  return forget_old(own) || news;
+  // Returns are noted only by forget_old(), so that the result does not depend on the order of
+  // merges.
+  news |= forget_old_losses(own);
+  return forget_old_ingesters() || news;
 }
 
 bool roster::forget_old(const ulid& own) {
