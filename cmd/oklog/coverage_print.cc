@@ -46,8 +46,11 @@ void say_coverage(const coverage& c) {
     if (missing.empty()) missing.emplace_back("the store did not report which lines are missing");
     list("the result is partial, so some lines may be missing", missing);
   } else if (c.may_lack_lines()) {
-    list("the result has all replicated lines, but may lack others",
-         gap_sentences(c.unreachable_ingesters()));
+    coverage_gaps gaps = c.unreachable_ingesters();
+    for (const coverage_gap& gap : c.missing) {
+      if (std::ranges::count(gaps, gap.node, &coverage_gap::node) == 0) gaps.push_back(gap);
+    }
+    list("the result has all replicated lines, but may lack others", gap_sentences(gaps));
   } else if (c.state == coverage_state::degraded) {
     list("the result is complete, although some nodes did not respond", gap_sentences(c.missing));
   }

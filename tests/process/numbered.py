@@ -253,7 +253,8 @@ class Answer:
             return "partial"
         if not self.complete:
             return "error"
-        return "degraded" if "some nodes did not respond" in self.said else "full"
+        lacks_nodes = "some nodes did not respond" in self.said or "has all replicated lines" in self.said
+        return "degraded" if lacks_nodes else "full"
 
 
 def ask(node, *flags, patience=oklog.PATIENCE):
