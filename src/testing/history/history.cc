@@ -417,6 +417,7 @@ void history::calm_down() {
   if (plan_.drops && !run_until([this] { return drops_.done(); }, rules_patience)) {
     wrong("K36: the rules that drop lines cannot be removed");
   }
+  if (team_) run_until([this] { return !team_->is_sending(); }, senders_patience);
   wait_for_readers();
   let_the_hour_end();
   hear_of_losses();

@@ -143,6 +143,7 @@ env::awaitable<void> on_call_team::send_until_healed() {
   }
   if (cancelled) sending.stop();
   co_await sending.join();
+  is_sending_ = false;
 }
 
 env::awaitable<void> on_call_team::edit(std::string name, json patch) {

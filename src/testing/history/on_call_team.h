@@ -24,6 +24,8 @@ class on_call_team {
   env::awaitable<void> serve() { return pager_.serve(); }
   // Stops sending lines, because the faults are over.
   void heal();
+  // Returns true until the lines that were sent during the faults have been delivered or given up.
+  bool is_sending() const { return is_sending_; }
   // Makes every condition false, and returns once all alerts have ended or that is overdue.
   env::awaitable<void> settle();
   void check(alerting_figures& figures);
@@ -64,6 +66,7 @@ class on_call_team {
   std::list<sent_alert_line> lines_;
   std::optional<duration> healed_at_;
   std::string listed_alert_;  // An alert that was firing when the rules were last listed.
+  bool is_sending_ = true;
 };
 
 }  // namespace oklog::history
