@@ -140,9 +140,9 @@ const loss_scenario hidden_scenario("lines_hidden", [] {
   c.world.run_for(5s);
   const loss::entry hidden = c.only("lines_hidden");
   CHECK(hidden.lines == 101);
-  CHECK(hidden.from == c.hours_ago(3));
+  CHECK(hidden.from == c.hours_ago(3) + 1s);
   CHECK(hidden.to > hidden.last - 2min);
-  return c.report();
+  return c.report(2);
 });
 
 TEST_CASE("K19: no lines are reported as hidden while the other store is stopped", "[node]") {

@@ -297,7 +297,7 @@ TEST_CASE("K15: a loss that is accepted is said once, and not where others had a
   w.who.roster.put(in);
   w.who.roster.retire(C, {1, now_ms});
   REQUIRE(w.judged().given_up.size() == 1);
-  CHECK(w.judged().given_up.front().text.starts_with(format(C) + ", " + format(I) +
+  CHECK(w.judged().given_up.front().text.starts_with("nodes " + format(C) + ", " + format(I) +
                                                      " were declared lost"));
 }
 

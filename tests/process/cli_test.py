@@ -553,8 +553,8 @@ class Starting(oklog.Case):
         for half in ("ingest", "store"):
             for content, why in ((b'{"format":99,"kind":"%s","store_id":"x"}' % half.encode(),
                                   "newer version of oklog .*Upgrade oklog to that version"),
-                                 (b"{", r"damaged\. Restore"), (b"", r"damaged\. Restore"),
-                                 (b'{"format":1}', r"damaged\. Restore")):
+                                 (b"{", r"damaged\. That file"), (b"", r"damaged\. That file"),
+                                 (b'{"format":1}', r"damaged\. That file")):
                 path = self.inside(half, "oklog.json")
                 self.fill(path, content)
                 self.refused(self.node(), rf"-{half}.path .*{why}")

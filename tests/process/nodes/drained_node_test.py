@@ -27,7 +27,9 @@ class DrainedNode(member.Case):
 
     def test_a_drained_node_that_crashed_is_still_reported_as_missing(self) -> None:
         self.leaves.kill()
-        oklog.until(lambda: self.exit_code("forget", self.name) == 0, "the node to be down")
+        done = oklog.run("forget", self.name, "-store", self.stays.api)
+        self.assertEqual(done.returncode, 1)
+        self.assertIn(b"-accept-loss", done.stdout + done.stderr)
         self.assertEqual(self.stays.query("hello").returncode, 3)
 
 

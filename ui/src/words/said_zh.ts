@@ -548,8 +548,8 @@ export const saidZh: Record<string, string> = {
 // These explanations for empty results are keyed by the codes in src/query/diagnosis/answer.cc.
 export const reasonsZh: Record<string, string> = {
   no_field: "搜索的日志中没有字段 {name}",
-  no_group: "匹配的日志中都没有字段 {name} 的值",
   no_field_seen: "抽样的日志中没有字段 {name}",
+  no_group: "匹配的日志中都没有字段 {name} 的值",
   near: "有名称相近的字段或标签：{name}",
   elsewhere: "此值在字段 {name} 中",
   hidden: "标签 {name} 遮住了同名字段；请用 text.{name} 匹配该字段",
