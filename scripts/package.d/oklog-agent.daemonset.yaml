@@ -215,4 +215,4 @@ spec:
       volumes:
         # A new pod reads the events again, but each event is stored only once.
         - {name: state, emptyDir: {}}
-# Made from the Helm chart by scripts/manifests: e6366a827eacfad9
+# Made from the Helm chart by scripts/manifests: 8fa3bddf98e707fd

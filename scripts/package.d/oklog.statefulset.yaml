@@ -130,4 +130,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 100Gi}
-# Made from the Helm chart by scripts/manifests: 1870279f3680403a
+# Made from the Helm chart by scripts/manifests: 3b24c307278cfc11
