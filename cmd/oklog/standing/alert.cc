@@ -586,7 +586,7 @@ std::string shown_interruptions(const api::standing_status& s) {
            format_whole_seconds(period.to);
   };
   std::string text;
-  if (s.interrupted) {
+  if (s.interrupted && (!s.missed || s.missed->to < s.interrupted->from)) {
     text =
         wrapped("The rule may have been interrupted " + period_text(*s.interrupted) +
                     ". It has caught up, but cannot tell whether very old lines arrived meanwhile.",

@@ -18,6 +18,7 @@ constexpr std::int64_t pending_noted_every = 30'000;
 constexpr std::int64_t seen_noted_every = 3'600'000;
 // A condition that holds for less than this may begin and end between two evaluations.
 constexpr std::int64_t unfired_ms_min = 1000;
+constexpr std::int64_t resolution_slack_ms = 1000;
 constexpr std::int64_t unfired_kept_ms = 3'600'000;
 // Rules with a higher threshold skip note_hourly(), and save match IDs only after they are erased.
 constexpr std::uint64_t hourly_ids_max = 16;
@@ -89,6 +90,10 @@ void alert_evaluator::load_state(const alert_state& before) {
   }
   changed_recent_ = unsaved;
   forget_future();
+}
+
+// Continues the period for which an earlier job was unable to evaluate the rule.
+void alert_evaluator::resume_unjudged() {
   const auto judging = alerts_.find(key_unjudged);
   if (judging == alerts_.end() || judging->second.is.held.empty()) return;
   // Time during which no node ran the rule also counts as unevaluated.
@@ -341,7 +346,10 @@ void alert_evaluator::forget_old(std::int64_t now) {
   std::erase_if(recent_, [&](const auto& one) {
     return static_cast<std::int64_t>(one.second.back().ms()) < known - 2 * terms_.over_ms;
   });
-  std::erase_if(alerts_, [&](const auto& one) { return is_over(one.second, now); });
+  std::erase_if(alerts_, [&](const auto& one) {
+    const bool has_unsaved_recovery = one.first == key_unjudged && changed_.contains(one.first);
+    return !has_unsaved_recovery && is_over(one.second, now);
+  });
 }
 
 bool alert_evaluator::is_over(const live_alert& a, std::int64_t now) const {
@@ -384,6 +392,7 @@ void alert_evaluator::find_silence(std::int64_t now) {
 
 void alert_evaluator::pass_time(std::int64_t now, std::int64_t complete_to,
                                 const std::vector<std::string>& missing) {
+  if (!std::exchange(has_passed_time_, true)) resume_unjudged();
   complete_to = std::min(complete_to, now - delay_);
   evaluated_to_ = std::max(evaluated_to_, complete_to);
   complete_to_ = std::max(complete_to_, complete_to);
@@ -467,7 +476,12 @@ void alert_evaluator::review_unjudged(std::int64_t now, const std::vector<std::s
     if (!a.is.fires()) a.is.missing = missing;
   }
   review(about, a, {behind ? due - 1 : due, due, whole_ms(unjudged_after), 0}, now);
-  if (!behind) a.is.held = {};
+  if (behind || a.is.held.empty()) return;
+  // Every job is behind at first. Unless its recovery is saved, a few restarts would add up.
+  a.is.judged_to = a.is.held.last().end + 1;
+  a.is.held = {};
+  a.noted_end = 0;
+  changed_.insert(about);
 }
 
 void alert_evaluator::review_excess(std::int64_t now) {
@@ -495,6 +509,8 @@ void alert_evaluator::review(const alert_key& about, live_alert& a, const measur
   }
   if (about.starts_with('=')) note_unfired(a.is, by, period);
   if (!ever || last.end <= by.at) return;
+  // A node that was frozen may still be at a time before another node resolved the alert.
+  if (a.is.resolved <= now && by.at + delay_ + resolution_slack_ms < a.is.resolved) return;
   if (about.starts_with('=') && last.begin > now && !has_line_from(about.substr(1), last.begin)) {
     // A node whose clock was ahead has saved this period.
     a.is.held.forget_after(now);

@@ -150,6 +150,7 @@ class alert_evaluator final : public alert_source {
   bool has_line_from(const std::string& value, std::int64_t time) const;
   void note_unfired(const alert_record& r, const measure& by, const hours_stretch& period);
   void review_all(std::int64_t now);
+  void resume_unjudged();
   void review_unjudged(std::int64_t now, const std::vector<std::string>& missing);
   void review_excess(std::int64_t now);
   void fire(const alert_key& about, live_alert& a, std::int64_t now);
@@ -185,6 +186,7 @@ class alert_evaluator final : public alert_source {
   std::set<std::string> changed_recent_;
   std::set<std::string> suspected_silent_;
   time_range_set unfired_;
+  bool has_passed_time_ = false;
   std::set<alert_key> changed_;
   std::set<std::pair<alert_key, std::int64_t>> used_starts_;
   std::set<std::string> newly_seen_;

@@ -47,6 +47,7 @@ constexpr json_struct alert_record_json([](auto& f, auto& r) {
   f.optional("missing", r.missing);
   f.optional("notified", r.notified);
   f.optional("muted", r.ended_muted);
+  f.optional("judged_to", r.judged_to);
   f.optional("quotes", r.quotes);
   f.optional("reason", r.reason);
   f("resolved", r.resolved);
@@ -154,6 +155,8 @@ void alert_record::merge(const alert_record& other) {
     known = std::max(known, last);
   }
   held.add(other.held);
+  judged_to = std::max(judged_to, other.judged_to);
+  if (judged_to > 0) held.forget_before(judged_to);
 }
 
 std::string target_key(const std::string& address) {

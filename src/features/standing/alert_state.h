@@ -63,6 +63,8 @@ struct alert_record : alert_samples {
   std::string reason = {};  // One of the codes above if the alert is resolved. Usually empty.
   // True if `told` was advanced without a notification, because the alert ended during a mute.
   bool ended_muted = false;
+  // For the "cannot check" alert, the rule had caught up by this time, so earlier periods are over.
+  std::int64_t judged_to = 0;
 
   bool fires() const { return turn % 2 == 1; }
   void merge(const alert_record& other);

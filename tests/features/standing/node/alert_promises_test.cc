@@ -192,6 +192,41 @@ TEST_CASE("A3: a share that fires on a partial result says so, and names the nod
   c.host(frozen).resume();
 }
 
+TEST_CASE("A3: several quick restarts do not add up to a \"cannot check\" notification", "[node]") {
+  alerting_cluster c;
+  c.push(0, "alive");
+  c.put("/documents/alert/oom", {{"question", "topic=web"},
+                                 {"over", "1h"},
+                                 {"fewer_than", 1},
+                                 {"notify", json::array({"http://sink/in"})}});
+  const bool is_clean = GENERATE(true, false);
+  for (int i = 0; i < 6; ++i) {
+    c.world.run_for(45s);
+    is_clean ? c.restart(0) : c.stay_down(2s);
+  }
+  CHECK(c.states().empty());
+}
+
+TEST_CASE("A3: a node that was frozen does not fire a resolved silence alert again", "[node]") {
+  alerting_cluster c(3);
+  c.put("/documents/alert/oom", {{"question", "topic=web"},
+                                 {"over", "20s"},
+                                 {"fewer_than", 1},
+                                 {"notify", json::array({"http://sink/in"})}});
+  REQUIRE(c.world.run_until([&c] { return !c.notifications.empty(); }, 1min));
+  const std::size_t frozen = c.evaluating_node();
+  c.world.run_for(2s);
+  c.host(frozen).pause();
+  const int frozen_seconds = GENERATE(50, 80);
+  for (int second = 0; second < frozen_seconds + 90; ++second) {
+    if (second == frozen_seconds) c.host(frozen).resume();
+    c.push((frozen + 1) % 3, "alive");
+    c.world.run_for(1s);
+  }
+  CHECK(std::ranges::count(c.states(), "firing") == 1);
+  CHECK(c.open_alerts() == 0);
+}
+
 TEST_CASE("A4: restarting each node in turn repeats no notification", "[node]") {
   alerting_cluster c(3);
   c.put_alert({{"over", "3m"}});
