@@ -27,9 +27,12 @@ class DrainedNode(member.Case):
 
     def test_a_drained_node_that_crashed_is_still_reported_as_missing(self) -> None:
         self.leaves.kill()
-        done = oklog.run("forget", self.name, "-store", self.stays.api)
-        self.assertEqual(done.returncode, 1)
-        self.assertIn(b"-accept-loss", done.stdout + done.stderr)
+
+        def advises_accepting_the_loss() -> bool:
+            done = oklog.run("forget", self.name, "-store", self.stays.api)
+            self.assertEqual(done.returncode, 1)
+            return b"-accept-loss" in done.stdout + done.stderr
+        oklog.until(advises_accepting_the_loss, "the node to be down")
         self.assertEqual(self.stays.query("hello").returncode, 3)
 
 
