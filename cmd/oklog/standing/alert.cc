@@ -33,6 +33,7 @@
 #include "oklog/base/ulid.h"
 #include "oklog/env/env.h"
 #include "oklog/env/real.h"
+#include "oklog/erasure/erasure_question.h"
 #include "oklog/http/client.h"
 #include "oklog/output/notify.h"
 #include "oklog/query/calculation.h"
@@ -551,25 +552,34 @@ std::string shown_alerts(const api::standing_status& s, wall_time now) {
   return rule_table({"STATE", "GROUP", "DURATION", "DETAILS"}, rows);
 }
 
+// Returns a line with the command that finds the rule's matches in a period.
+std::string search_command(const standing::alert_rule& rule, wall_time from, wall_time to) {
+  const auto question = api::read_question(rule.question);
+  parameters asked = question ? *question : parameters();
+  std::erase_if(asked, [](const auto& parameter) { return parameter.first == "audit"; });
+  return std::string(rule.of_shapes() ? "oklog patterns" : "oklog query") + " -from " +
+         format_whole_seconds(from) + " -to " + format_whole_seconds(to) +
+         (asked.empty() ? "" : " " + question_flags(asked)) +
+         (rule.list.empty() ? "\n" : " -list FILE\n");
+}
+
 // Describes the matches that arrived too late to count, and how to catch such lines.
 std::string shown_late_lines(const standing::alert_rule& rule, const api::standing_status& s) {
   const std::string head = "late       ";
   std::string text;
   if (s.late) {
     const auto age = std::chrono::ceil<std::chrono::seconds>(s.late->age).count();
-    const std::string from = format_whole_seconds(s.late->from);
-    const std::string to = format_whole_seconds(s.late->to + std::chrono::seconds(1));
     text = wrapped(
         "The rule ignored " + lines_word(s.late->lines) + " that arrived up to " + age_text(age) +
             " late, most recently at " + hour_text(s.late->arrived) +
             ". It counts lines that are at most " + standing::short_duration(rule.counted_age()) +
             " late. " +
-            (rule.of_shapes() ? "To check the ignored lines, add the rule's query to this command:"
+            (rule.of_shapes() ? "To check the ignored lines, run this command:"
                               : "To count later lines, increase -over or -delay. To find the "
-                                "ignored lines, add the rule's query to this command:"),
+                                "ignored lines, run this command:"),
         head);
-    text.append(head.size(), ' ').append(rule.of_shapes() ? "oklog patterns" : "oklog query");
-    text += " -from " + from + " -to " + to + "\n";
+    text.append(head.size(), ' ');
+    text += search_command(rule, s.late->from, s.late->to + std::chrono::seconds(1));
   }
   if (!s.late_unchecked) return text;
   return text + wrapped(
@@ -580,7 +590,7 @@ std::string shown_late_lines(const standing::alert_rule& rule, const api::standi
 }
 
 // Describes the periods in which the rule was not running or could not read all lines.
-std::string shown_interruptions(const api::standing_status& s) {
+std::string shown_interruptions(const standing::alert_rule& rule, const api::standing_status& s) {
   const auto period_text = [](const api::rule_period& period) {
     return "between " + format_whole_seconds(period.from) + " and " +
            format_whole_seconds(period.to);
@@ -595,10 +605,9 @@ std::string shown_interruptions(const api::standing_status& s) {
   if (!s.missed) return text;
   const std::string head = "missed     ";
   text += wrapped("The rule may have missed an incident " + period_text(*s.missed) +
-                      ". To find the lines of that period, add the rule's query to this command:",
+                      ". To find the lines of that period, run this command:",
                   head);
-  return text.append(head.size(), ' ') + "oklog query -from " +
-         format_whole_seconds(s.missed->from) + " -to " + format_whole_seconds(s.missed->to) + "\n";
+  return text.append(head.size(), ' ') + search_command(rule, s.missed->from, s.missed->to);
 }
 
 env::awaitable<int> show_alert(http::client by, std::string node, std::string name, bool as_json) {
@@ -615,7 +624,7 @@ env::awaitable<int> show_alert(http::client by, std::string node, std::string na
     for (const std::string& one : alert_notes(by.environment(), *rule, *s))
       text.append(11, ' ').append(one) += '\n';
     text += shown_alerts(*s, by.environment().clock.now());
-    text += shown_late_lines(*rule, *s) + shown_interruptions(*s);
+    text += shown_late_lines(*rule, *s) + shown_interruptions(*rule, *s);
     if (!s->error.empty()) text += "trouble    " + printable(s->error) + "\n";
   }
   (void)write_out(as_json ? rule_json(*is, s) : text);

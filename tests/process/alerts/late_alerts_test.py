@@ -2,6 +2,7 @@
 import datetime
 import json
 import os
+import shlex
 import unittest
 
 import oklog
@@ -66,11 +67,28 @@ class LateLines(AlertCase):
         shown = self.alert(node, "show", "oom")[0]
         self.assertRegex(words(shown), r"ignored 5001 lines that arrived up to 3d.* at most 2m15s late.* increase -over")
         command = next(line.split() for line in shown.splitlines() if "oklog query" in line)
-        self.assertEqual(node.lines(*command[2:], "-q", "boom").count(b"\n"), 5001)
+        self.assertEqual(command[-2:], ["-q", "boom"])
+        self.assertEqual(node.lines(*command[2:]).count(b"\n"), 5001)
 
         self.alert(node, "add", "oom", "-replace", "-q", "boom", "-by", "app", "-over", "4d", "-more-than", "1")
         oklog.until(lambda: status(node, "oom")["version"].startswith("2.") and states(node, "oom"), "the new rule")
         self.assertNotIn("ignored", self.alert(node, "show", "oom")[0])
+
+    def test_a_match_from_a_time_when_the_node_was_down_is_reported_with_a_command_that_finds_it(self):
+        node = self.node(*oklog.QUICK).start()
+        self.alert(node, "add", "oom", "-i", "-q", "out of memory", "-not", "test", "-where", "app=web", "-topic", "default",
+                   "-over", "1s", "-delay", "1s", "-more-than", "0")
+        self.judged(node, "oom")
+        node.stop()
+        written = datetime.datetime.now(datetime.timezone.utc)
+        oklog.until(lambda: (datetime.datetime.now(datetime.timezone.utc) - written).seconds >= 3, "the window to pass")
+        node.start()
+        lines = [f"{written:%Y-%m-%dT%H:%M:%S.%fZ} Out of memory {rest}\n" for rest in ("app=web", "app=db", "test app=web")]
+        post(node, "/ingest/lines?time=line", "".join(lines))
+        oklog.until(lambda: "oklog query" in self.alert(node, "show", "oom")[0], "the report")
+        command = next(shlex.split(line) for line in self.alert(node, "show", "oom")[0].splitlines() if "oklog query" in line)
+        self.assertEqual(node.lines(*command[2:]).decode(), lines[0])
+        self.assertIn("alert oom", oklog.run("status", "-store", node.api).stdout.decode())
 
     def test_a_rule_for_new_patterns_reports_lines_that_are_up_to_an_hour_late(self):
         node = self.node(*oklog.QUICK).start()
