@@ -72,7 +72,7 @@ TEST_CASE("damaged state: a cutoff in the future is neither loaded nor accepted"
   settle(c);
   const ulid id = parse_ulid(c.id(0)).value();
   REQUIRE(c.stop(0) == 0);
-  const std::uint64_t now = unix_ms(c.host(1).env().clock.now()) / window_ms;
+  const auto now = static_cast<std::uint64_t>(unix_ms(c.host(1).env().clock.now())) / window_ms;
   cluster::roster damaged = saved_roster(c, 0);
   cluster::store_entry own = *damaged.store(id);
   ++own.revision;

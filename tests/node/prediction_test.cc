@@ -150,6 +150,7 @@ TEST_CASE("K52: plain `oklog forget` is suggested only if no lines can be lost",
     w.members[1].state = cluster::state::left;
     const auto notices = missing_member_notices(w);
     std::vector<std::string> codes;
+    codes.reserve(notices.size());
     for (const api::notice& n : notices) codes.push_back(n.code);
     // Older commands show only the first notice about each node.
     REQUIRE(codes == std::vector<std::string>{"member_needed", "member_stopped", "member_needed",

@@ -170,7 +170,8 @@ env::awaitable<void> on_call_team::edit(std::string name, json patch) {
 env::awaitable<void> on_call_team::change(simulated_rule& rule) {
   rule_history& model = rule.history;
   const duration lasts = std::chrono::seconds(20 + random_.below(20));
-  co_await world_.loop().sleep(std::chrono::seconds(random_.below(plan_.trouble / 1s)));
+  const auto trouble_seconds = static_cast<std::uint64_t>(plan_.trouble / 1s);
+  co_await world_.loop().sleep(std::chrono::seconds(random_.below(trouble_seconds)));
   // An alert that is still waiting for its delay, or for a receiver, is affected too.
   const std::int64_t begin_ms =
       now_ms() - model.over_ms - model.delay_ms - model.for_ms - skew_ms() -
