@@ -279,7 +279,7 @@ duration ingest_log::lease_of(const segment& s) const {
 move_job ingest_log::make_move() const {
   move_job job;
   job.fs = fs_;
-  job.counts = {*fs_, *dir_};
+  job.counts = {*fs_, *dir_, *log_};
   job.dir = dir_.get();
   return job;
 }
@@ -503,7 +503,7 @@ std::optional<flush_job> ingest_log::begin_flush(boot_time boot, bool everything
 
   flush_job job;
   job.fs = fs_;
-  job.counts = {*fs_, *dir_};
+  job.counts = {*fs_, *dir_, *log_};
   job.dir = dir_->path();
   job.id = flushing_->id;
   job.shard = flushing_->shard;
@@ -604,7 +604,7 @@ std::optional<flush_job> ingest_log::begin_retire() {
   poisoned_.erase(bad);
   flush_job job;
   job.fs = fs_;
-  job.counts = {*fs_, *dir_};
+  job.counts = {*fs_, *dir_, *log_};
   job.dir = dir_->path();
   job.id = retiring_->id;
   job.discard = retiring_->refs.empty();
@@ -779,7 +779,7 @@ pack_job ingest_log::make_pack(segment& s) {
   s.packed = true;  // or tried, once
   pack_job job;
   job.fs = fs_;
-  job.counts = {*fs_, *dir_};
+  job.counts = {*fs_, *dir_, *log_};
   job.dir = dir_->path();
   job.old_id = s.content.id;
   job.old_name = s.file_name;
@@ -952,7 +952,7 @@ std::optional<write_job> ingest_log::begin_write(wall_time now, boot_time boot, 
   if (idle && !job.sync) return std::nullopt;
 
   job.fs = fs_;
-  job.counts = {*fs_, *dir_};
+  job.counts = {*fs_, *dir_, *log_};
   job.dir = dir_->path();
   job.preallocate_bytes = std::min(config_.flush_bytes, config_.flush_raw_bytes);
   job.indexes = indexes_;

@@ -27,7 +27,7 @@ class recovery {
  public:
   recovery(env::filesystem& fs, data_directory& dir, shard_counter& shards, ingest_metrics& metrics,
            logger& log)
-      : fs_(fs), dir_(dir), shards_(shards), metrics_(metrics), log_(log), counts_(fs, dir) {}
+      : fs_(fs), dir_(dir), shards_(shards), metrics_(metrics), log_(log), counts_(fs, dir, log) {}
 
   result<recovered> run() {
     TRY(list());

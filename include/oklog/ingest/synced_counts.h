@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 
+#include "oklog/base/log.h"
 #include "oklog/segment/directory.h"
 
 namespace oklog::ingest {
@@ -20,8 +21,8 @@ namespace oklog::ingest {
 class synced_counts {
  public:
   synced_counts() = default;
-  synced_counts(env::filesystem& fs, const data_directory& dir)
-      : fs_(&fs), dir_(dir.file("segments")), start_(dir.starts()) {}
+  synced_counts(env::filesystem& fs, const data_directory& dir, logger& log)
+      : fs_(&fs), log_(&log), dir_(dir.file("segments")), start_(dir.starts()) {}
 
   struct note {
     std::uint64_t lines = 0;
@@ -32,13 +33,16 @@ class synced_counts {
   // Returns nullopt if this version has never used the directory. Call this once, at startup.
   std::optional<notes> open() const;
 
-  // Errors are ignored, because a missing note only means that damage may go unnoticed.
+  // Errors are only logged, because a missing note only means that damage may go unnoticed.
   void record(const std::string& id, std::uint64_t lines) const;
   // The queue file may be deleted only if this succeeds.
   result<> release(const std::string& id) const;
 
  private:
+  void warn(const error& failure) const;
+
   env::filesystem* fs_ = nullptr;
+  logger* log_ = nullptr;
   std::string dir_;
   std::uint64_t start_ = 0;
 };
