@@ -138,12 +138,15 @@ bool alert_oracle::is_justified(const notification& sent) const {
   // An alert's start may be moved to the beginning of the rule's hours. It is also never later than
   // the sender's clock, which may be behind the line's timestamp.
   const std::int64_t latest_start_ms = sent.since_ms + skew_ms_;
-  const time_range_ms searched{sent.since_ms - rule_.for_ms - 1,
+  const bool begins_with_hours = rule_.hours && sent.since_ms == rule_.hours->begin;
+  const std::int64_t earliest_start_ms =
+      sent.since_ms - (begins_with_hours ? rule_.delay_ms + evaluation_margin_ms : 2);
+  const time_range_ms searched{earliest_start_ms - rule_.for_ms,
                                std::max(latest_start_ms, sent.received_ms) + rule_.for_ms + 1};
   const bool is_sampled =
       rule_.kind == rule_kind::average_above || rule_.kind == rule_kind::sum_below;
   return std::ranges::any_of(periods(sent.group, searched, certainty::possible), [&](auto period) {
-    const bool includes_start = overlaps(period, {sent.since_ms - 2, latest_start_ms});
+    const bool includes_start = overlaps(period, {earliest_start_ms, latest_start_ms});
     return includes_start && (is_sampled || period.end - period.begin >= rule_.for_ms);
   });
 }
