@@ -17,7 +17,7 @@ std::string leave_file(sim::disk& disk, const std::string& state) {
   }
   if (state != ".active") h.write_and_flush();
   if (state == ".pending") REQUIRE(h.next());
-  const std::string path = data_files(disk).at(0);
+  std::string path = data_files(disk).at(0);
   REQUIRE(path.ends_with(state));
   return path;
 }

@@ -24,7 +24,8 @@ struct retention_cluster : whole_nodes {
     http::client_request request;
     request.method = http::method::put;
     request.url = "http://" + host(0).ip() + ":7650/-/keep?" + rule;
-    REQUIRE(world.run(status_of_request(std::move(request))) == 200);
+    const unsigned status = world.run(status_of_request(std::move(request)));
+    REQUIRE(status == 200);
   }
   awaitable<unsigned> status_of_request(http::client_request request) {
     http::client client(client_env());

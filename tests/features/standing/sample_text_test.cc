@@ -26,8 +26,9 @@ const std::string shipper_metadata = R"({"agent":{"id":")" + std::string(400, 'x
 
 TEST_CASE("alert samples: the message of a wrapped line is quoted", "[standing]") {
   for (const std::string name : {"message", "log", "msg", "MESSAGE", "short_message", "_raw"}) {
-    CHECK(quote_for("", shipper_metadata + '"' + name + R"(":"no \"tea\"\n\tat f\n"})") ==
-          "no \"tea\"\n\tat f");
+    std::string line = shipper_metadata;
+    line.append("\"").append(name).append(R"(":"no \"tea\"\n\tat f\n"})");
+    CHECK(quote_for("", line) == "no \"tea\"\n\tat f");
   }
   CHECK(quote_for("", shipper_metadata + R"("event":{"original":"no tea"}})") == "no tea");
   CHECK(quote_for("", shipper_metadata + R"("message":"{\"log\":\"no tea\"}"})") == "no tea");

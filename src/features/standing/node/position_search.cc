@@ -1,7 +1,6 @@
 #include "features/standing/node/position_search.h"
 
 #include <algorithm>
-#include <ranges>
 #include <utility>
 
 #include "features/standing/node/matches.h"
@@ -27,7 +26,8 @@ std::uint64_t clock_ms(const env::clock& clock) {
 std::uint64_t first_start_ms(const std::vector<document::edition>& versions) {
   const ulid born = versions.front().born;
   bool is_complete = false;
-  for (const document::edition& version : versions | std::views::reverse) {
+  for (std::size_t i = versions.size(); i-- > 0;) {
+    const document::edition& version = versions[i];
     is_complete = is_complete || version.at.id == born;
     if (is_complete && !document::is_paused(version.text)) return version.written_ms;
   }
