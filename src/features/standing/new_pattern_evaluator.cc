@@ -94,6 +94,7 @@ void new_pattern_evaluator::load_state(const alert_state& before) {
   if (ours == before.shapes.end()) return;
   memory_.merge(ours->second);
   has_unreported_ = true;  // pass_time() checks whether any patterns are really unreported.
+  has_merged_ = true;
   needs_sweep_ = true;
 }
 
@@ -245,8 +246,25 @@ void new_pattern_evaluator::sweep() {
   needs_sweep_ = false;
 }
 
+// A message from the other side of a split advances `reported` past patterns that it did not list.
+void new_pattern_evaluator::requeue_omitted(std::int64_t now) {
+  for (auto& [id, shape] : memory_.seen) {
+    const bool is_recent = shape.found + as_ms(shape_message_fires_for) > now;
+    if (!is_recent || shape.found > memory_.reported || shape.text.empty()) continue;
+    const auto covers_it = [at = shape.new_at](const auto& message) {
+      return std::ranges::any_of(message.second.held.all(), [at](const time_range_ms& linked) {
+        return linked.begin + linked_margin_ms <= at && at <= linked.end - linked_margin_ms;
+      });
+    };
+    if (std::ranges::any_of(messages_, covers_it)) continue;
+    shape.found = std::max(now, memory_.reported + 1);
+    changed_shapes_.insert(id);
+  }
+}
+
 void new_pattern_evaluator::pass_time(std::int64_t now) {
   now_ = now;
+  if (std::exchange(has_merged_, false)) requeue_omitted(now);
   if (needs_sweep_) sweep();
   // A message from before the clock was set back must not delay new messages.
   const auto is_recent = [now](const auto& message) {

@@ -93,6 +93,7 @@ class new_pattern_evaluator final : public alert_source {
   bool only_looks_new(std::string_view old_shape, std::int64_t at);
   void sweep();
   std::vector<const seen_pattern*> unreported() const;
+  void requeue_omitted(std::int64_t now);
   void report(std::int64_t now);
   void forget_messages(std::int64_t now);
   bool is_due(const alert_record& message, std::size_t target) const;
@@ -118,6 +119,7 @@ class new_pattern_evaluator final : public alert_source {
   std::vector<std::string> gaps_;
   bool times_changed_ = false;
   bool has_unreported_ = false;
+  bool has_merged_ = false;
   bool needs_sweep_ = false;
   std::size_t added_since_sweep_ = 0;
   std::int64_t now_;

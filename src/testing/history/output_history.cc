@@ -218,7 +218,7 @@ void output_history::save_output(const std::string& name, bool paused) {
 }
 
 std::string output_history::add_output() {
-  const std::string name = "out" + std::to_string(words_.size());
+  std::string name = "out" + std::to_string(words_.size());
   words_[name] = output_words[random_.below(2)];
   oracle_.add_output(name, words_[name]);
   save_output(name, false);
@@ -325,7 +325,7 @@ void output_history::isolate_store() {
       return path.find("transfer." + name + ".") != path.npos;
     });
   };
-  std::ranges::stable_partition(others, lacks_position);
+  std::stable_partition(others.begin(), others.end(), lacks_position);
   const std::size_t lone = others.front();
   out_.outputs.missing_positions += lacks_position(lone) ? 1 : 0;
   others.erase(others.begin());

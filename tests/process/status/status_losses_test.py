@@ -100,7 +100,8 @@ class Cluster(Case):
         self.assertIn(f"  Subject:  n2\n  ID:       {lost_id}\n  Reporter: n1\n  Details:  node n2 was removed", listed)
         start, end = re.search(r"Time: +(\S+) to (\S+)", listed).groups()
         self.assertLessEqual(end, stamp(0))
-        self.assertRegex(n1.query("-from", "1h").stderr.decode(), f"node n2 was declared lost .* may be missing (between {start} and|up to) {end}")
+        self.assertRegex(n1.query("-from", "1h").stderr.decode(),
+                         f"node n2 was declared lost .* may be missing (between {start} and|up to) {end}")
         self.assertEqual(self.command(n1, "status", "-dismiss", "node_lines_lost", lost_id), "Dismissed 1 entry.\n")
 
     def test_a_team_sees_only_its_own_topics_and_only_an_admin_can_dismiss(self):
