@@ -346,7 +346,9 @@ void job_scheduler::look() {
   }
   seen_ = versions;
   end_unwanted();
-  const bool told = documents_.caught_up() || env_.clock.boot() - since_ > documents_sync_wait;
+  // Until a peer has responded, this node cannot ask the node that runs a job to stop it (rule A4).
+  const bool is_informed = documents_.caught_up() && members_.doubt().empty();
+  const bool told = is_informed || env_.clock.boot() - since_ > documents_sync_wait;
   if (!draining_ && told && open_journal_) begin_wanted();
   ask_peers();
   if (env_.clock.boot() < jobs_due_) return;
