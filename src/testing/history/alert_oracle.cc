@@ -128,6 +128,25 @@ std::string alert_oracle::missed_incident() const {
   return "";
 }
 
+// Returns true if every window that a calculation can have used had more lines than it counted.
+bool alert_oracle::lacks_lines(const notification& sent) const {
+  const std::int64_t earliest_end = sent.since_ms - rule_.delay_ms - evaluation_margin_ms;
+  const std::int64_t latest_end = std::max(sent.since_ms, sent.received_ms) + skew_ms_;
+  std::set<std::int64_t> ends{earliest_end};
+  for (const alert_line& line : rule_.lines) {
+    const std::int64_t end = line.ms + rule_.over_ms;
+    if (earliest_end < end && end <= latest_end) ends.insert(end);
+  }
+  return std::ranges::all_of(ends, [&](std::int64_t end) {
+    return sent.count < std::ranges::count_if(
+                            rule_.lines,
+                            [&](const alert_line& line) {
+                              return line.is_on_time && line.group == sent.group &&
+                                     end - rule_.over_ms < line.ms && line.ms < end;
+                            });
+  });
+}
+
 bool alert_oracle::is_justified(const notification& sent) const {
   if (rule_.hours && !overlaps({rule_.hours->begin - skew_ms_, rule_.hours->end + skew_ms_},
                                {sent.since_ms, sent.since_ms})) {
@@ -135,6 +154,7 @@ bool alert_oracle::is_justified(const notification& sent) const {
   }
   if (sent.is_partial || !sent.problem.empty()) return true;
   if (rule_.kind == rule_kind::new_patterns) return sent.quoted.find("usual") == std::string::npos;
+  if (rule_.kind == rule_kind::average_above && lacks_lines(sent)) return false;
   // An alert's start may be moved to the beginning of the rule's hours. It is also never later than
   // the sender's clock, which may be behind the line's timestamp.
   const std::int64_t latest_start_ms = sent.since_ms + skew_ms_;

@@ -37,6 +37,7 @@ struct notification {
   bool fires = false;
   bool is_reminder = false;
   bool is_partial = false;  // True if it names nodes whose lines may be missing.
+  std::int64_t count = 0;   // The number of lines in the window.
   std::int64_t since_ms = 0;
   std::int64_t until_ms = 0;
   std::int64_t received_ms = 0;  // This is the time on the sender's clock.
@@ -89,6 +90,7 @@ class alert_oracle {
   bool is_accounted_for(const std::string& group, time_range_ms period) const;
   std::string missed_count(const alert_line& line) const;
   std::string missed_pattern(const alert_line& line) const;
+  bool lacks_lines(const notification& sent) const;
   bool is_justified(const notification& sent) const;
 
   const rule_history& rule_;

@@ -21,6 +21,7 @@ notification read_notification(const json& body) {
   sent.fires = text_in(body, "state") == "firing";
   sent.is_reminder = flag_in(body, "reminder");
   sent.is_partial = !list_in(body, "missing").empty();
+  sent.count = static_cast<std::int64_t>(count_in(body, "count"));
   sent.since_ms = notified_time(body, "since");
   sent.until_ms = notified_time(body, "until");
   return sent;
