@@ -22,6 +22,10 @@ std::string manifest_job(const ulid& cluster, std::uint64_t day) {
   return bucket::folder_of(cluster) + bucket::format_day(day);
 }
 
+std::string gap_job(const ulid& cluster, std::uint64_t day) {
+  return manifest_job(cluster, day) + " gap";
+}
+
 // Returns true if an erased object waits for a manifest that the bucket dated in the future. The
 // wait before its deletion cannot begin until there is a manifest with a correct timestamp.
 bool delays_erasure(const bucket::stored_day& day, const bucket_context& context) {
@@ -196,7 +200,10 @@ bool manifest_writer::is_due(const cluster_plan& plan, const bucket::stored_day&
   // Wait for uploads, because direct readers of the bucket treat a day with a manifest as complete.
   if (!day.named && plan.uploading.contains(day.day)) patience = times.day();
   // Wait before recording a gap, as the listing may be stale or another store may have the entries.
-  if (news_for(plan, day).gap) patience += 2 * times.hold;
+  // This wait begins when the gap is first seen, even if the day was already due without one.
+  if (news_for(plan, day).gap) {
+    return due_.waited(gap_job(plan.id, day.day)) >= patience + 2 * times.hold;
+  }
   return due_.waited(manifest_job(plan.id, day.day)) >= patience;
 }
 
@@ -275,6 +282,7 @@ env::awaitable<result<>> manifest_writer::write(const cluster_plan& plan, std::u
   written_.add();
   erased_.note_written(news);
   due_.done(manifest_job(plan.id, number));
+  due_.done(gap_job(plan.id, number));
   if (accepted != nullptr) add_losses(plan.id, *day, *accepted);
   if (accepted != nullptr && news.gap) accepted->days.add(bucket::format_day(number));
   co_return result<>();
