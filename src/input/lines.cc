@@ -5,12 +5,18 @@
 
 #include "input/event_time.h"
 #include "input/file/entry_starts.h"
+#include "input/file/file_containers.h"
 #include "input/file/file_dates.h"
+#include "input/file/file_origins.h"
+#include "input/file/line_signs.h"
 #include "input/file/stream_format.h"
 #include "input/report_loss.h"
 #include "oklog/base/find_bytes.h"
 #include "oklog/base/line_ends.h"
+#include "oklog/base/text.h"
 #include "oklog/input/agent_formats.h"
+#include "oklog/input/topics.h"
+#include "oklog/record/pushed_labels.h"
 
 namespace oklog::input {
 namespace {
@@ -21,6 +27,21 @@ constexpr std::size_t last_read_bytes_max = std::size_t{2} * 1024 * 1024;
 // An entry counts as complete if the writer pauses for this long.
 constexpr duration piped_entry_wait = std::chrono::seconds(1);
 constexpr duration new_stream_pause = std::chrono::milliseconds(2);
+
+// Returns the labels from which a followed file would get its source and its service.
+std::vector<label> labels_of_sent_file(const std::string& path, const log_format* format,
+                                       const sink& to) {
+  if (path.empty()) return {};
+  const origin usual = to.defaults();
+  std::vector<label> labels = container_labels(path);
+  labels.push_back({std::string(source_label), path});
+  std::erase_if(labels, [&](const label& l) { return usual.labels && usual.labels->find(l.name); });
+  const origin own{.topic = {}, .labels = std::make_shared<const label_set>(labels)};
+  if (!to.formats().keeps_old_defaults()) {
+    add_inferred_service(labels, inferred_file_service(path, complete_origin(own, usual), format));
+  }
+  return labels;
+}
 
 }  // namespace
 
@@ -53,6 +74,9 @@ struct line_input::format_state {
   std::optional<record_starts> general = {};  // This is set if lines are joined.
   stream_format current = {};
   format_ptr labelled = {};  // The format in the label of the open stream.
+  std::string path = {};     // The file that is being sent, if any.
+  bool is_new_file = false;  // True if the open stream still has the labels of an earlier file.
+  bool has_noted_trace = false;
 };
 
 line_input::line_input(const env::environment& env, std::unique_ptr<env::stream> from,
@@ -87,11 +111,7 @@ bool line_input::finish() {
 env::awaitable<result<>> line_input::run(sink& to) {
   splitter_ = std::make_unique<line_splitter>(to.line_bytes_max());
   stream_ = to.open(of_);
-  if (format_) {
-    format_setting setting = make_format_setting(to, format_->options.format, {});
-    setting.hint = format_->options.hint;
-    format_->current.update(setting);
-  }
+  if (format_) co_await begin_source("", &to);
   reading_.spawn(read_all(&to));
   co_await reading_.join();
   const auto stopped = co_await env::is_cancelled();
@@ -146,6 +166,10 @@ env::awaitable<void> line_input::read_the_rest(sink* to) {
 }
 
 env::awaitable<void> line_input::take(std::string_view bytes, sink* to) {
+  if (format_ && format_->options.current_file) {
+    std::string path = format_->options.current_file();
+    if (path != format_->path) co_await begin_source(std::move(path), to);
+  }
   // A slow writer's lines arrive one at a time.
   const bool follows_cr = std::exchange(ended_in_cr_, bytes.ends_with('\r')) && ended_in_cr_ &&
                           bytes.front() != '\r' && bytes.find('\n') == bytes.npos;
@@ -159,18 +183,45 @@ env::awaitable<void> line_input::take(std::string_view bytes, sink* to) {
   co_await pass_rows(end, to);
 }
 
-// Begins a stream with the format's label once the format is known.
+// Starts the search for the format of standard input, or of the next file.
+env::awaitable<void> line_input::begin_source(std::string path, sink* to) {
+  co_await pass_rows(text_end::closed, to);
+  format_setting setting = make_format_setting(*to, format_->options.format, {});
+  setting.hint = path;
+  format_->current = {};
+  format_->current.update(setting);
+  format_->is_new_file = !path.empty();
+  format_->path = std::move(path);
+}
+
+void line_input::note_trace(std::string_view lines) {
+  if (format_->has_noted_trace || format_->path.empty() || !format_->options.multiline.empty()) {
+    return;
+  }
+  while (!lines.empty() && !format_->has_noted_trace) {
+    format_->has_noted_trace = line_signs::shows_trace(take_until(lines, '\n'));
+  }
+  if (!format_->has_noted_trace) return;
+  env_.log.warn(format_->path +
+                " contains a stack trace, whose lines are stored separately. To store each trace "
+                "as one entry, send files with -multiline auto");
+}
+
+// Begins a stream with the labels of each new file, and with the format's label once it is known.
 env::awaitable<void> line_input::follow_format(std::string_view lines, sink* to) {
+  note_trace(lines);
   format_->current.examine(lines);
-  if (format_->current.format() == format_->labelled) co_return;
+  const bool is_new_file = std::exchange(format_->is_new_file, false);
+  if (!is_new_file && format_->current.format() == format_->labelled) co_return;
   format_->labelled = format_->current.format();
-  status_.format = format_->labelled->name();
+  status_.format = name_of(format_->labelled);
   // The new stream's lines must sort after the earlier lines.
   if (status_.lines > 0) co_await env_.loop.sleep(new_stream_pause);
   if (dater_) dater_->order.begin_stream();
   if (dater_) dater_->times.set_format(format_->labelled.get());
   origin labelled = of_;
-  std::vector<label> labels{{std::string(format_label), status_.format}};
+  std::vector<label> labels = labels_of_sent_file(format_->path, format_->labelled.get(), *to);
+  if (format_->labelled) labels.push_back({std::string(format_label), status_.format});
   labelled.labels = std::make_shared<const label_set>(std::move(labels));
   to->close(stream_);
   stream_ = to->open(labelled);

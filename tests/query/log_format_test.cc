@@ -57,11 +57,12 @@ std::string recognized_name(std::string_view source, std::string_view text,
   return format ? format->name() : "";
 }
 
-// Returns B, C or U for each line that begins an entry, continues one, or is undecided.
+// Returns B, C, U or M for each line that begins an entry, continues one, is undecided, or may
+// continue one.
 std::string verdicts_by_format(std::string_view name, std::string_view text) {
   entry_splitter splitter(*format_set().find(name));
   std::string out;
-  while (!text.empty()) out += "BCU"[static_cast<int>(splitter.next(take_until(text, '\n')))];
+  while (!text.empty()) out += "BCUM"[static_cast<int>(splitter.next(take_until(text, '\n')))];
   return out;
 }
 
@@ -207,12 +208,12 @@ TEST_CASE("formats: an entry ends at the next line that begins a message", "[que
   CHECK(verdicts_by_format("mysql-slow",
                            "banner\n# Time: 270102 12:44:18\n# User@Host: a[a] @ b []\n"
                            "# Query_time: 1\nselect '2027-01-02 12:00:00',\n1798890258;\n"
-                           "# User@Host: a[a] @ b []\n# Query_time: 1") == "UBCCCCBC");
+                           "# User@Host: a[a] @ b []\n# Query_time: 1") == "UBCCMMBC");
   CHECK(verdicts_by_format("postgresql",
                            "2027-01-02 12:00:00 UTC [9] ERROR:  a\n"
                            "2027-01-02 12:00:00 UTC [9] STATEMENT:  select\n\t1\n"
                            "2027-01-02 12:00:01 another program\nits text\n"
-                           "2027-01-02 12:00:02 UTC [9] LOG:  b") == "BCCUUB");
+                           "2027-01-02 12:00:02 UTC [9] LOG:  b") == "BCMMMB");
   CHECK(verdicts_by_format("sshd", "Invalid user a from 10.0.0.1 port 1\nother") == "BU");
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <filesystem>
 #include <optional>
 #include <utility>
 
@@ -78,6 +79,9 @@ class file_lines final : public env::stream {
       file = std::make_unique<metered_file>(std::move(file), progress_);
       TRY_LET(pieces_, grep::text_pieces::open(std::move(file)));
       begins_ = true;
+      std::error_code unknown;
+      progress_.current_file =
+          std::filesystem::absolute(files_[next_ - 1].name, unknown).lexically_normal().string();
       return {};
     }
     TRY_LET(piece_, pieces_->next());

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "cmd/oklog/query/file_set.h"
@@ -14,6 +15,8 @@ namespace oklog::cmd {
 struct files_progress {
   std::uint64_t total = 0;
   std::atomic<std::uint64_t> read = 0;
+  // The absolute path of the file that the last read came from. Use it only between reads.
+  std::string current_file;
 };
 
 // Reads the files in order, decompresses them if needed, and ends every line with a line feed.

@@ -225,7 +225,7 @@ class file_option final : public input_option {
                       const std::vector<std::string>& files,
                       node::forward_config& config) override {
     if (from.typed("pod-labels")) return fail(errc::invalid, "-pod-labels applies only to -file");
-    TRY(apply_piped_format(from, env.fs, files, config));
+    TRY(apply_piped_format(from, env.fs, config));
     const auto time = input::parse_line_time(time_);
     if (!time) return with_context("-time", time.error());
     const std::uint64_t written = last_written(env.fs, files);
@@ -285,14 +285,12 @@ class file_option final : public input_option {
   }
 
   result<> apply_piped_format(const flags& from, env::filesystem& fs,
-                              const std::vector<std::string>& files,
                               node::forward_config& config) const {
     agent_place place;
     place.formats = config.formats;
     TRY(prepare_formats(fs, place));
     // OKLOG_MULTILINE is meant for this machine's agent, and has never joined piped lines.
     config.piped = input::piped_format{format_, from.typed("multiline") ? place.multiline : ""};
-    for (const std::string& file : files) config.piped->hint += whole_path(file) + " ";
     input::file_rule rule{{"-"}};
     rule.multiline = config.piped->multiline;
     return input::check_rule(rule);

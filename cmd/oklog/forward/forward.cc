@@ -357,10 +357,12 @@ int run_pipe(node::forward_config config, const std::vector<std::string>& files,
   files_progress progress;
   auto input = open_words(world, files, progress);
   if (!input) return say("forward", input.error().what, exit_usage);
+  if (config.piped) config.piped->current_file = [&progress] { return progress.current_file; };
   config.fail_fast = reads_regular_files(files);
   std::error_code unknown;
   const auto path = std::filesystem::absolute(files.empty() ? "" : files.front(), unknown);
-  if (files.size() == 1 && files.front() != "-" && !unknown) {
+  // If there are several files, the input sets each one's source.
+  if (files.size() == 1 && files.front() != "-" && std::filesystem::exists(path, unknown)) {
     if (std::ranges::count(config.labels, source_label, &label::name) > 0) {
       (void)say("forward",
                 "warning: -label source= has no effect, because the source label is the file's "
@@ -371,8 +373,10 @@ int run_pipe(node::forward_config config, const std::vector<std::string>& files,
   }
   add_columns_label(world.env().fs, files, config.labels);
   config.csv = find_sent_layout(files, config.labels);
-  const auto no_other = [](std::string_view) { return false; };
-  const auto usable = oklog::input::check_topic_labels(config.topic, config.labels, no_other);
+  const auto is_from_file = [&progress](std::string_view name) {
+    return name == source_label && progress.total > 0;
+  };
+  const auto usable = oklog::input::check_topic_labels(config.topic, config.labels, is_from_file);
   if (!usable) return f.wrong("topic", usable.error().what);
   node::forwarder forwarder(self.env(), std::move(config), std::move(*input));
   int signals = 0;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -29,7 +30,8 @@ struct own_dates {
 struct piped_format {
   std::string format = {};     // A format's name, "none", or empty to recognize the format.
   std::string multiline = {};  // See parse_multiline(). It must be valid.
-  std::string hint = {};       // The paths of the files that are sent, if any.
+  // If files are sent, this returns the absolute path of the file that the last read came from.
+  std::function<std::string()> current_file = {};
 
   // Unlike a followed file, a pipe has one record for each line unless the user asks otherwise.
   bool joins_lines() const;
@@ -63,6 +65,8 @@ class line_input final : public input {
   env::awaitable<result<std::size_t>> read_some(std::string* buffer, sink* to);
   env::awaitable<void> read_the_rest(sink* to);
   env::awaitable<void> take(std::string_view bytes, sink* to);
+  env::awaitable<void> begin_source(std::string path, sink* to);
+  void note_trace(std::string_view lines);
   env::awaitable<void> follow_format(std::string_view lines, sink* to);
   csv_rows find_rows(text_end end) const;
   env::awaitable<void> pass_on(line_piece next, sink* to);

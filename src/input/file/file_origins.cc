@@ -34,21 +34,18 @@ std::string pod_path_of(const file_state& log) {
   return container_labels(path) == container_labels(log.source) ? path : log.source;
 }
 
-// Names the service of a file that would otherwise be named after its path (rule K58).
-void infer_file_service(followed_file& f, const file_rule& rule, const origin& usual) {
-  const std::string& source = f.state->source;
-  if (has_container_names(source)) return;
-  const origin whole = complete_origin(file_origins::of(f, rule, 0), usual);
+}  // namespace
+
+std::string inferred_file_service(const std::string& source, const origin& whole,
+                                  const log_format* format) {
+  if (has_container_names(source)) return "";
   // If the topic is empty, the ingester chooses it, and queries decide whether it is the name.
   const std::string_view topic = whole.topic.empty() ? default_topic : whole.topic;
-  if (derived_label(service_name_label, topic, whole.labels.get()) != source) return;
-  if (whole.labels->find(inferred_service_label) != nullptr) return;
+  if (derived_label(service_name_label, topic, whole.labels.get()) != source) return "";
+  if (whole.labels->find(inferred_service_label) != nullptr) return "";
   // The two new labels and `stream` must not displace any of the user's labels.
-  if (whole.labels->all().size() + 3 > labels_max) return;
-  add_inferred_service(f.from->added, service_of_file(source, f.log_formats[0].get()));
+  return whole.labels->all().size() + 3 > labels_max ? "" : service_of_file(source, format);
 }
-
-}  // namespace
 
 bool may_have_label(const file_rule& rule, std::string_view name) {
   std::vector<std::string> names{"source", "stream", "namespace", "pod"};
@@ -129,7 +126,11 @@ bool file_origins::refresh(followed_file& f, const file_rule& rule, const sink& 
   const std::vector<label> before = std::exchange(o.added, {});
   const origin usual = to.defaults();
   work_out(f, rule, usual);
-  if (!to.formats().keeps_old_defaults()) infer_file_service(f, rule, usual);
+  if (!to.formats().keeps_old_defaults()) {
+    const origin whole = complete_origin(of(f, rule, 0), usual);
+    add_inferred_service(o.added,
+                         inferred_file_service(f.state->source, whole, f.log_formats[0].get()));
+  }
   return o.added != before;
 }
 

@@ -14,6 +14,7 @@
 #include "oklog/env/event.h"
 #include "oklog/input/files.h"
 #include "oklog/input/kubernetes.h"
+#include "oklog/input/service_names.h"
 
 namespace oklog::input {
 
@@ -31,6 +32,11 @@ struct file_origin {
   std::optional<docker_names> docker;
   boot_time docker_due{};  // When to read Docker's names again.
 };
+
+// Returns the service of a file that would otherwise be named after its path (rule K58), or "".
+// `whole` has all of the file's labels, including those of the agent.
+std::string inferred_file_service(const std::string& source, const origin& whole,
+                                  const log_format* format);
 
 class file_origins {
  public:

@@ -4,10 +4,9 @@
 #include <utility>
 
 #include "input/file/line_signs.h"
+#include "input/file/message_starts.h"
 #include "oklog/base/text.h"
 #include "oklog/query/field_texts.h"
-#include "oklog/query/fields.h"
-#include "oklog/query/reading/earlier_rules.h"
 
 namespace oklog::input {
 namespace line_signs {
@@ -16,22 +15,15 @@ namespace {
 // An exception's message may have this many further lines that are not indented.
 constexpr std::size_t message_lines_max = 20;
 
-// Returns true if any of the line's words is a level in capitals.
-bool has_level_word(std::string_view line) {
-  for (; !line.empty(); take_until(line, ' ')) {
-    if (leading_level(line) != line_level::none) return true;
-  }
-  return false;
-}
-
-// Describes how a logger marks the first line of its messages.
-enum class header { unknown, none, leading_level, inner_level, inner_time, leading_time };
-
 // Implements the heuristics of `multiline: auto`. Earlier lines affect how a line is classified.
 class multiline_heuristics {
  public:
-  multiline_heuristics(std::string_view lines, std::vector<std::uint32_t>& starts)
-      : lines_(lines), starts_(starts), first_(starts.size()), closed_(first_) {}
+  multiline_heuristics(std::string_view lines, std::vector<std::uint32_t>& starts, bool is_earlier)
+      : lines_(lines),
+        starts_(starts),
+        first_(starts.size()),
+        closed_(first_),
+        is_earlier_(is_earlier) {}
 
   void take(std::string_view line) {
     const auto at = static_cast<std::uint32_t>(line.data() - lines_.data());
@@ -72,7 +64,10 @@ class multiline_heuristics {
     }
     for (; n > closed_ && starts_.size() - n <= message_lines_max; --n) {
       if (header_of(line_at(starts_[n - 1])) <= header::none) continue;
-      return introduces_trace(starts_[n - 1]) ? std::min<std::size_t>(from, starts_[n - 1]) : from;
+      // A logged trace may follow even a harmless message, after a blank line.
+      const bool may_grow =
+          starts_[n - 1] == last_start(starts_.size()) || introduces_trace(starts_[n - 1]);
+      return may_grow ? std::min<std::size_t>(from, starts_[n - 1]) : from;
     }
     return from;
   }
@@ -128,12 +123,6 @@ class multiline_heuristics {
     return is_jul_message(second) ? second : line;
   }
 
-  line_level level_of(std::string_view line) {
-    if (!fields_) fields_.emplace();
-    // A file that is read again after an upgrade must be split into the same records.
-    return added_formats::without([&] { return fields_->level(line); }, 4);
-  }
-
   // Returns the offset of the last of the first `count` records that is not blank, or else the end.
   std::size_t last_start(std::size_t count) {
     for (std::size_t n = count; n > first_; --n) {
@@ -154,25 +143,7 @@ class multiline_heuristics {
     return level_of(line) == line_level::none ? header::none : header::inner_level;
   }
 
-  // Returns true if a line below an exception is a new log message instead of more of the
-  // exception's message, which may well mention a time or a level. `usual` describes the log.
-  bool begins_other_message(std::string_view line, header usual) {
-    if (begins_with_time(line) || begins_with_any(line, {"level=", "time=", "ts="})) return true;
-    const bool has_level = level_of(line) != line_level::none;
-    if (is_dated(line)) {
-      const bool is_request = line.find("] \"") != line.npos;
-      const bool is_usual = usual == header::inner_time || usual == header::unknown;
-      if (has_level || has_level_word(line) || is_request || is_usual || line[0] == '{')
-        return true;
-    }
-    if (line.starts_with('{')) return has_level;
-    if (leading_level(line) == line_level::none) return has_level && usual == header::inner_level;
-    // A message may quote a server's "ERROR: why", whereas loggers pad their level with spaces.
-    const std::string_view rest = line.substr(name_in(line).size());
-    const bool padded = rest.starts_with(":   ") || line.starts_with("WARNING:  ");
-    const bool quoted = rest.starts_with(": ") && !padded;
-    return !quoted || usual < header::inner_time;
-  }
+  bool is_logged_line(std::string_view line) const { return !is_earlier_ && is_logger_line(line); }
 
   // Notes that the last record ends in an exception, whose message may have further lines.
   void open_message() {
@@ -198,7 +169,7 @@ class multiline_heuristics {
     if (thrown) return open_message();
     if (!open_) return;
     const bool ends = starts_.size() - *open_ > message_lines_max || within_ != trace::none ||
-                      begins_crash_report(line) ||
+                      begins_crash_report(line) || is_logged_line(line) ||
                       begins_other_message(line, header_of(logger_line_));
     if (ends) open_.reset();
   }
@@ -234,7 +205,8 @@ class multiline_heuristics {
       const bool names =
           is_class || (!named && (has_exception_name(text) || names_ruby_error(line)));
       const bool thrown = is_class || begins_with_exception(line);
-      if (!thrown && (begins_message(line) || header_of(line_at(starts_[n - 1])) > header::none)) {
+      if (!thrown && (begins_message(line) || header_of(line_at(starts_[n - 1])) > header::none ||
+                      is_logged_line(line))) {
         const bool sure = adjacent || names || level_of(line) >= line_level::error;
         if (sure && introduces_trace(starts_[n - 1])) kept = n;
         break;
@@ -274,6 +246,7 @@ class multiline_heuristics {
       traced_ = true;
       return true;
     }
+    if (within_ != trace::none && is_logged_line(line)) within_ = trace::none;
     if (within_ == trace::node && !begins_message(line)) return !goes_on(line);
     if (line[0] == ' ' || line[0] == '\t') {
       if (!is_padded_message(line)) return false;
@@ -291,12 +264,27 @@ class multiline_heuristics {
     if (is_part(line)) return false;
     if (is_go_function(line)) return !framed_ && !std::exchange(go_frames_, true) && stands_alone();
     go_frames_ = false;
+    if (begins_with_class(line) && is_logged_trace()) return false;
     if (names_exception(line) || names_ruby_error(without_tags(line))) return stands_alone();
     if (begins_with_exception(line) && follows_logged_error()) return stands_alone();
     if (is_script_place(line)) enter_node();
     below_header_ = is_jul_header(line);
     traced_ = false;
     return true;
+  }
+
+  // Returns true if the layout shows that the trace on this line belongs to a harmless message.
+  bool is_logged_trace() {
+    if (is_earlier_ || traced_ || framed_) return false;
+    const std::size_t record = last_start(starts_.size());
+    const line_level level = level_of(message_at(record));
+    if (level == line_level::none || level >= line_level::warn) return false;
+    const trace_layout layout =
+        layout_of_trace(line_at(record), lines_, lines_.rfind('\n', next_ - 2) + 1);
+    if (!layout.is_complete) undecided_ = std::min(undecided_, record);
+    traced_ = layout.is_logged && !line_at(record).starts_with('{');
+    if (traced_) open_message();
+    return traced_;
   }
 
   // Zap and pkg/errors print Go frames without a goroutine's header, and without arguments.
@@ -328,7 +316,7 @@ class multiline_heuristics {
     for (std::size_t n = starts_.size(); n > closed_ && starts_.size() - n <= message_lines_max;
          --n) {
       const std::string_view line = line_at(starts_[n - 1]);
-      if (line.empty() || header_of(line) == header::none) continue;
+      if (line.empty() || (header_of(line) == header::none && !is_logged_line(line))) continue;
       if (level_of(line) >= line_level::error && introduces_trace(starts_[n - 1]))
         starts_.resize(n);
       return;
@@ -468,7 +456,7 @@ class multiline_heuristics {
   std::size_t context_ = std::string_view::npos;
   // The offset of a line that can only be classified once more lines follow it.
   std::size_t undecided_ = std::string_view::npos;
-  std::optional<field_reader> fields_;
+  bool is_earlier_;  // See record_starts::use_earlier_rules().
   field_texts texts_;
 };
 
@@ -492,7 +480,7 @@ std::size_t record_starts::find(std::string_view lines, std::vector<std::uint32_
                    [](const line_hit& hit) { return hit.begin; });
     return lines.size();
   }
-  line_signs::multiline_heuristics signs(lines, starts);
+  line_signs::multiline_heuristics signs(lines, starts, is_earlier_);
   for (std::size_t at = 0; at < lines.size();) {
     const std::size_t feed = std::min(lines.find('\n', at), lines.size());
     signs.take(lines.substr(at, feed - at));

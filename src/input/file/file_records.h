@@ -21,7 +21,12 @@ class record_starts {
   // Returns the offset from which lines that are appended later may still change the result.
   std::size_t find(std::string_view lines, std::vector<std::uint32_t>& starts) const;
 
+  // Makes this rule work as in oklog 0.7.0, for lines which that version has already stored.
+  void use_earlier_rules() { is_earlier_ = true; }
+  bool is_earlier() const { return is_earlier_; }
+
  private:
+  bool is_earlier_ = false;
   std::optional<matcher> pattern_;  // If unset, heuristics or timestamps are used.
   bool dated_ = false;
 };

@@ -189,6 +189,14 @@ bool is_frame(std::string_view line) {
          line.starts_with("Stack trace:");
 }
 
+bool shows_trace(std::string_view line) {
+  if (line.empty()) return false;
+  if (line[0] != ' ' && line[0] != '\t') return begins_traceback(line) || is_numbered_frame(line);
+  const std::string_view text = trim_left(line);
+  return is_go_place(line) || (text.starts_with("at ") && text.find_first_of("(/") != text.npos) ||
+         (text.starts_with("from ") && text.find(":in ") != text.npos);
+}
+
 bool begins_cause(std::string_view line) {
   return begins_with_any(trim_left(line), {"Caused by:", "Suppressed:", "Wrapped by:", "---> "});
 }

@@ -72,6 +72,9 @@ bool is_go_place(std::string_view line);
 // Matches an indented stack frame, and the frames of PHP and Ruby.
 bool is_frame(std::string_view line);
 
+// Matches a line that occurs only in stack traces, unlike "  at least" or "  from orders".
+bool shows_trace(std::string_view line);
+
 // Matches the line that introduces a further exception within a Java or .NET trace.
 bool begins_cause(std::string_view line);
 

@@ -27,10 +27,13 @@ std::string_view format_of_identifier(const journal_entry& entry) {
 
 }  // namespace
 
-journal_formats::journal_formats(const std::vector<journal_rule>& rules) : starts_(rules.size()) {
-  for (std::size_t i = 0; i < rules.size(); ++i) {
-    if (!has_own_multiline(rules[i])) continue;
-    if (auto made = record_starts::make(rules[i].multiline)) starts_[i] = std::move(*made);
+journal_formats::journal_formats(const std::vector<journal_rule>& rules) {
+  for (const journal_rule& rule : rules) {
+    for (std::vector<record_starts>* all : {&starts_, &earlier_starts_}) {
+      auto made = record_starts::make(has_own_multiline(rule) ? rule.multiline : "auto");
+      all->push_back(made ? std::move(*made) : record_starts());
+    }
+    earlier_starts_.back().use_earlier_rules();
   }
 }
 
@@ -106,7 +109,11 @@ journal_format journal_formats::choose(const journal_rule& rule, std::size_t num
   const bool is_new_setting =
       (has_format && !rule.format.empty()) || (!rule.multiline.empty() && !rule.multiline_is_flag);
   const bool joins = rule.multiline.empty() ? has_format : rule.multiline != no_multiline;
-  if (joins && (is_new_setting || !settings_.keeps_old_defaults)) chosen.starts = &starts_[number];
+  if (joins && (is_new_setting || !settings_.keeps_old_defaults)) {
+    const bool is_earlier =
+        settings_.earlier_rule_until != 0 && entry.usec <= settings_.earlier_rule_until;
+    chosen.starts = &(is_earlier ? earlier_starts_ : starts_)[number];
+  }
   if (has_own_multiline(rule)) chosen.splitting = nullptr;
   return chosen;
 }

@@ -24,6 +24,9 @@ struct journal_settings {
   format_set formats = {};
   bool keeps_old_defaults = false;  // See agent_formats.
   labels_ptr labels = {};           // The values of -label. May be null.
+  // oklog 0.7.0 stored the entries up to this time, in Unix microseconds. If they are read again,
+  // they are joined as in that version, so that nodes recognize them as duplicates.
+  std::uint64_t earlier_rule_until = 0;
 };
 
 struct journal_format {
@@ -60,6 +63,7 @@ class journal_formats {
 
   journal_settings settings_;
   std::vector<record_starts> starts_;  // Has one element for each rule.
+  std::vector<record_starts> earlier_starts_;
   std::map<std::string, known_program, std::less<>> programs_;
 };
 

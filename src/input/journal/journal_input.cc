@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "input/report_loss.h"
+#include "oklog/base/text.h"
 #include "oklog/env/task_group.h"
 #include "oklog/input/agent_formats.h"
 
@@ -15,8 +16,15 @@ constexpr std::size_t journal_streams_max = 1000;
 constexpr duration writing_takes = std::chrono::seconds(1);
 constexpr duration formats_checked_every = std::chrono::milliseconds(250);
 
-journal_settings journal_settings_of(const sink& to) {
-  return {to.formats().known(), to.formats().keeps_old_defaults(), to.defaults().labels};
+// Returns the name of the state that holds journal_settings::earlier_rule_until for an input.
+std::string earlier_rule_state(const std::string& input_name) {
+  return "joining:" + input_name;
+}
+
+journal_settings journal_settings_of(const sink& to, const std::string& input_name) {
+  const auto until = to.states().find(earlier_rule_state(input_name));
+  return {to.formats().known(), to.formats().keeps_old_defaults(), to.defaults().labels,
+          until != to.states().end() ? parse_number<std::uint64_t>(until->second).value_or(0) : 0};
 }
 
 }  // namespace
@@ -91,9 +99,18 @@ env::awaitable<result<mark>> journal_input::forget_places(sink& to) {
 }
 
 env::awaitable<result<>> journal_input::run(sink& to) {
+  if (!to.states().contains(earlier_rule_state(name_))) {
+    std::uint64_t until = 0;
+    for (const auto& [machine, cursor] : places_in(to)) {
+      until = std::max(until, cursor_usec(cursor).value_or(0));
+    }
+    const std::span<const piece> none;
+    position boundary{earlier_rule_state(name_), std::to_string(until)};
+    CO_TRY(co_await to.add(0, none, std::move(boundary)));
+  }
   CO_TRY_LET(source_, start_(places_in(to)));
   formats_fingerprint_ = to.formats().fingerprint();
-  if (const result<> started = source_->start(journal_settings_of(to)); !started) {
+  if (const result<> started = source_->start(journal_settings_of(to, name_)); !started) {
     source_.reset();
     co_return started.error();
   }
@@ -120,7 +137,7 @@ env::awaitable<void> journal_input::follow_formats(const sink* to) {
     }
     if (formats_fingerprint_ == to->formats().fingerprint()) continue;
     formats_fingerprint_ = to->formats().fingerprint();
-    source_->configure(journal_settings_of(*to));
+    source_->configure(journal_settings_of(*to, name_));
   }
 }
 

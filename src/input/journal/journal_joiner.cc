@@ -88,7 +88,7 @@ bool journal_joiner::may_continue(open_writer& writer, const journal_record& nex
   // A program that writes a priority such as "<3>" usually does so only on a message's first line.
   const bool has_own_priority =
       next.priority != last.priority && next.priority != default_output_priority;
-  if (next.starts == nullptr || next.rule != last.rule || has_own_priority) return false;
+  if (next.starts != last.starts || next.rule != last.rule || has_own_priority) return false;
   if (next.format && next.format != writer.format) return false;
   if (distance_ms(next.ms, last.ms) > pause_max_ms) return false;
   const auto fits = [&] {

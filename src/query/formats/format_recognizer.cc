@@ -9,9 +9,7 @@
 #include "query/formats/format_pattern.h"
 
 namespace oklog {
-namespace {
 
-// Returns true if the line looks like the start of a message in some log, whatever its format.
 bool begins_some_message(std::string_view line) {
   if (line.empty() || line.front() == ' ' || line.front() == '\t') return false;
   for (const std::string_view start : {"{\"", "time=", "ts=", "level="}) {
@@ -22,8 +20,6 @@ bool begins_some_message(std::string_view line) {
   const std::string_view time = rest.substr(0, timestamp_size(rest));
   return time.find(':') != time.npos || web_server_line_of(line).has_value();
 }
-
-}  // namespace
 
 format_recognizer::format_recognizer(const format_set& formats, std::string_view source) {
   for (const format_ptr& format : formats.all()) {
@@ -62,22 +58,23 @@ format_ptr recognize_format(const format_set& formats, std::string_view source,
   return recognizer.format();
 }
 
+bool entry_splitter::begin_entry(const line_fit& fit) {
+  if (fit.fits != line_fit::role::begins_entry) return false;
+  in_entry_ = true;
+  following_ = fit.following;
+  return true;
+}
+
 entry_splitter::verdict entry_splitter::next(std::string_view line) {
   if (following_ > 0) {
     --following_;
     return verdict::continues_entry;
   }
   const line_fit fit = format_->fit(line);
-  if (fit.fits == line_fit::role::begins_entry) {
-    in_entry_ = true;
-    following_ = fit.following;
-    return verdict::begins_entry;
-  }
-  if (in_entry_ && fit.fits == line_fit::role::none) {
-    if (!format_->is_multiline()) return verdict::undecided;
-    in_entry_ = !begins_some_message(line);
-  }
-  return in_entry_ ? verdict::continues_entry : verdict::undecided;
+  if (begin_entry(fit)) return verdict::begins_entry;
+  if (!in_entry_) return verdict::undecided;
+  if (fit.fits == line_fit::role::continues_entry) return verdict::continues_entry;
+  return format_->is_multiline() ? verdict::may_continue : verdict::undecided;
 }
 
 }  // namespace oklog

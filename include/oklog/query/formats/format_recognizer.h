@@ -17,6 +17,9 @@ namespace oklog {
 inline constexpr std::size_t recognition_lines_max = 1000;
 inline constexpr std::size_t recognition_misfits_max = 5;
 
+// Returns true if the line begins with a timestamp, or is JSON, logfmt or a web server's request.
+bool begins_some_message(std::string_view line);
+
 // The first line that identifies a format decides. No earlier line needs the format.
 class format_recognizer {
  public:
@@ -52,12 +55,17 @@ format_ptr recognize_format(const format_set& formats, std::string_view source,
 class entry_splitter {
  public:
   // The format does not decide about an `undecided` line, so the general rules for stack traces do.
-  enum class verdict : std::uint8_t { begins_entry, continues_entry, undecided };
+  // A line that `may_continue` belongs to the entry, unless the caller finds that it is a message
+  // of its own. The caller must then call leave_entry().
+  enum class verdict : std::uint8_t { begins_entry, continues_entry, undecided, may_continue };
 
   // The format must outlive the splitter.
   explicit entry_splitter(const log_format& format) : format_(&format) {}
 
   verdict next(std::string_view line);
+  // Returns true, and begins an entry, if the last line begins one in this or another format.
+  bool begin_entry(const line_fit& fit);
+  void leave_entry() { *this = entry_splitter(*format_); }
   // Returns true if the current entry is known to have a further line.
   bool expects_more() const { return following_ > 0; }
 
