@@ -92,12 +92,18 @@ std::vector<sample_log> sample_logs() {
   return logs;
 }
 
-// Returns true if a query without a format finds the line as an error or as a request.
+// Returns true if the general rules or a built-in format find an error or a request in the line.
 bool is_error_or_request(std::string_view line) {
   const label_set no_labels;
   field_reader reader;
+  format_entry parts;
+  const auto finds_one = [&](const format_ptr& format) {
+    return format->read(line, parts) &&
+           (parts.level >= line_level::error || !parts.find("url_path").empty());
+  };
   return reader.level(line) >= line_level::error ||
-         !reader.find(field_name("status"), {"", &no_labels}, line).values.empty();
+         !reader.find(field_name("status"), {"", &no_labels}, line).values.empty() ||
+         std::ranges::any_of(builtin_formats(), finds_one);
 }
 
 // Returns the first lines of the entries that are errors or requests.

@@ -7,6 +7,7 @@
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
 #include "oklog/query/fields.h"
+#include "oklog/query/formats/format_set.h"
 #include "oklog/query/reading/earlier_rules.h"
 
 namespace oklog::input::line_signs {
@@ -66,6 +67,18 @@ bool continues_statement(std::string_view line) {
          (!is_prose && std::ranges::count(keywords, fold_ascii(word)) > 0);
 }
 
+// Some programs, such as Django, write messages that only their format recognizes.
+bool identifies_builtin_format(std::string_view line) {
+  return std::ranges::any_of(builtin_formats(), [line](const format_ptr& format) {
+    const line_fit fit = format->fit(line);
+    return fit.fits == line_fit::role::begins_entry && !fit.common;
+  });
+}
+
+bool may_name_failure(std::string_view line) {
+  return begins_with_exception(line) || begins_with_class(line) || begins_cause(line);
+}
+
 // Logback and Log4j 2 add the archive to each frame, as in "at a.B(B.java:1) ~[shop.jar:1.2]".
 bool names_archive(std::string_view frame) {
   return frame.ends_with(']') &&
@@ -101,9 +114,8 @@ bool begins_other_message(std::string_view line, header usual) {
 
 bool is_logger_line(std::string_view line) {
   if (line.empty() || line[0] == ' ' || line[0] == '\t' || is_box_line(line)) return false;
-  if (begins_with_exception(line) || begins_with_class(line) || begins_cause(line)) return false;
-  if (continues_statement(line)) return false;
-  return is_logged_request(line) ||
+  if (is_go_call(line) || may_name_failure(line) || continues_statement(line)) return false;
+  return is_logged_request(line) || identifies_builtin_format(line) ||
          (has_level_in_header(line) && heading_reader().level(line) != line_level::none);
 }
 
@@ -115,6 +127,7 @@ bool has_own_heading(std::string_view line) {
   // A time in quotes is a value, and one that ends in GMT belongs to an HTTP header.
   const bool has_time = is_dated(line.substr(0, line.find('\''))) && !line.ends_with(" GMT");
   if (has_time || begins_message(line) || is_logged_request(line)) return true;
+  if (identifies_builtin_format(line)) return true;
   // Crash reports have titles such as "------ STACK TRACE ------".
   const line_level level = heading_reader().level(line);
   return begins_with_any(line, {"---", "===", "***"}) ? level >= line_level::warn
@@ -137,8 +150,8 @@ trace_layout layout_of_trace(std::string_view heading, std::string_view lines, s
     if (is_frame(line)) {
       layout.first_frame = begin;
       layout.is_logged = layout.is_logged || names_archive(line);
-    } else if (!layout.is_complete || n == message_lines_max || is_logger_line(line) ||
-               begins_traceback(line) || begins_crash_report(line) ||
+    } else if (!layout.is_complete || n == message_lines_max || may_name_failure(line) ||
+               is_logger_line(line) || begins_traceback(line) || begins_crash_report(line) ||
                (!line.empty() && begins_other_message(line, header::leading_time))) {
       return layout;
     }
