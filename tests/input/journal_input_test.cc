@@ -146,6 +146,40 @@ TEST_CASE("journal input: entries are read again after the saved position is res
   CHECK(status[0].lines == 18);
 }
 
+TEST_CASE("K73: the journal input remembers how far an earlier version has read", "[input]") {
+  class observed_source final : public journal_source {
+   public:
+    explicit observed_source(std::uint64_t* until) : until_(until) {}
+    result<> start(const journal_settings& settings) override {
+      *until_ = settings.earlier_rule_until;
+      return {};
+    }
+    env::awaitable<std::vector<journal_event>> news() override {
+      co_return std::vector<journal_event>();
+    }
+    std::uint64_t waiting() const override { return 0; }
+    void stop() override {}
+
+   private:
+    std::uint64_t* until_;
+  };
+  for (const bool is_upgraded : {true, false}) {
+    sim::world world(1);
+    std::uint64_t until = 1;
+    journal_input input(world.add_host("a").env(), "/j", [&until](const journal_cursors&) {
+      return std::make_unique<observed_source>(&until);
+    });
+    memory_sink kept;
+    if (is_upgraded) kept.plant_state("journal:/j#", "s=ab;i=1;t=10");
+    for (int run = 0; run < 3; ++run) {
+      world.run(run_journal(&input, &kept));
+      CHECK(until == (is_upgraded ? 16U : 0U));
+      if (run == 0) kept.plant_state("journal:/j#", "s=ab;i=2;t=20");
+      if (run == 1) REQUIRE(world.run(forget_journal(&input, &kept)));
+    }
+  }
+}
+
 TEST_CASE("journal input: the status reports an error until the journal recovers", "[input]") {
   sim::world world(1);
   env::environment env = world.add_host("a").env();

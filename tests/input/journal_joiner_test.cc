@@ -106,6 +106,19 @@ TEST_CASE("K57 a trace is one record although other entries lie between its line
   }
 }
 
+TEST_CASE("K73: journal entries that oklog 0.7.0 stored are joined as in that version", "[input]") {
+  const std::string notice = "02-Jan-2027 12:45:58.947 INFO [main] o.a.c.Catalina.start ready";
+  const std::string error = "[exec-1] ERROR shop.Pay - no card";
+  written_journal journal;
+  for (const std::string& line : {notice, error, error, notice, error}) journal.print(39, line);
+  reading_options options;
+  CHECK(read_journal(journal, options).size() == 5);
+  options.settings.earlier_rule_until = journal.entries[1].usec;
+  CHECK(texts_in(read_journal(journal, options)) == texts{notice + "\n" + error + " pid=39",
+                                                          error + " pid=39", notice + " pid=39",
+                                                          error + " pid=39"});
+}
+
 TEST_CASE("K57 reading from any saved position gives exactly the remaining records", "[input]") {
   const written_journal journal = interleaved_traces();
   const std::vector<journal_event> all = read_journal(journal);

@@ -57,6 +57,46 @@ class LogFormats(AgentCase):
         self.assertEqual(self.entries(3), [(entry, "java-util-logging") for entry in entries])
         self.assertEqual([r["line"] for r in self.records(2, "-where", "level=error")], entries[1:])
 
+    def test_k73_another_programs_errors_are_not_joined_to_a_formats_entry(self) -> None:
+        notice = stamp("%d-%b-%Y %T.000 INFO [main] org.apache.catalina.startup.Catalina.start ready", self.start)
+        errors = [stamp("[ERROR] %F %T.000 [exec-1] Pay - order 5", self.start), "[exec-1] ERROR com.shop.Pay - order 6"]
+        self.agent("-file", self.append("catalina.out", "".join(f"{notice}\n{e}\n" for e in errors)), self.n.durable)
+        self.assertEqual([r["line"] for r in self.records(2, "-where", "level=error")], errors)
+
+    def test_k73_a_trace_that_is_logged_at_debug_keeps_that_level(self) -> None:
+        entry = stamp("%FT%T.000Z DEBUG 1 --- [exec-1] com.shop.Gate : Not signed in\n\n", self.start) + (
+            "java.lang.IllegalStateException: no user\n\tat com.shop.Gate.pass(Gate.java:98) ~[shop.jar:1.2]")
+        self.agent("-file", self.append("spring.log", entry + "\n"), self.n.durable)
+        self.assertEqual(self.entries(1, "-where", "level=debug"), [(entry, "spring-boot")])
+
+    def test_sent_files_get_the_same_labels_as_followed_files(self) -> None:
+        os.mkdir(f"{self.where}/logs")
+        texts = {"db.log": self.lines[0], "billing-2027-01-02.log": "paid", "empty.log": "",
+                 "cache.log": stamp("52:M %d %b %Y %T.900 * Ready", self.start)}
+        paths = [self.append(f"logs/{name}", text and text + "\n") for name, text in texts.items()]
+
+        def labels(sender: str, count: int) -> Any:
+            rows = self.records(count, "-where", f"sender={sender}")
+            return {r["line"]: {k: v for k, v in r["labels"].items() if k != "sender"} for r in rows}
+        self.agent("-file", f"{self.where}/logs/*.log", "-label", "sender=agent", self.n.durable)
+        followed = labels("agent", 3)
+        self.assertEqual([followed[texts[name]]["oklog.service"] for name in ("db.log", "cache.log")], ["postgresql", "redis"])
+        for sender, words in (("all", paths), ("pattern", [f"{self.where}/logs/*.log"]), ("one", paths[:1])):
+            with self.subTest(sender):
+                done = oklog.run("forward", "-label", f"sender={sender}", *words, self.n.durable)
+                self.assertEqual(done.returncode, 0, done.stderr)
+                expected = {self.lines[0]: followed[self.lines[0]]} if sender == "one" else followed
+                self.assertEqual(labels(sender, len(expected)), expected)
+
+    def test_sending_a_file_with_a_trace_names_the_flag_that_joins_it(self) -> None:
+        trace = self.append("a.log", "java.io.IOException: closed\n\tat a.B(B.java:1)\n" * 2)
+        prose = self.append("b.log", "select 1\n\tfrom orders\n  at least once\n")
+        for words, count in (([trace], 1), ([prose, trace], 1), ([prose], 0),
+                             (["-multiline", "auto", trace], 0), (["-multiline", "none", trace], 0)):
+            with self.subTest(words):
+                done = oklog.run("forward", *words, self.n.durable)
+                self.assertEqual((done.returncode, done.stderr.count(b"-multiline auto")), (0, count), done.stderr)
+
     def test_k56_an_agent_with_earlier_state_keeps_splitting_lines_until_it_is_switched(self) -> None:
         shutil.copytree(OLD_SPOOL, f"{self.where}/spool", ignore=lambda _, names: [n for n in names if not n.endswith(".spool")])
         flags = ("-file", self.append("db.log", self.entry + "\n"), "-topic", "db", self.n.durable)
