@@ -195,9 +195,8 @@ env::awaitable<void> line_input::begin_source(std::string path, sink* to) {
 }
 
 void line_input::note_trace(std::string_view lines) {
-  if (format_->has_noted_trace || format_->path.empty() || !format_->options.multiline.empty()) {
-    return;
-  }
+  const bool is_default = !csv_ && format_->options.multiline.empty();
+  if (!is_default || format_->has_noted_trace || format_->path.empty()) return;
   while (!lines.empty() && !format_->has_noted_trace) {
     format_->has_noted_trace = line_signs::shows_trace(take_until(lines, '\n'));
   }

@@ -83,6 +83,11 @@ class entry_body {
   // Examines the next line that does not fit the format. It begins at offset `at`.
   bool ends_before(std::string_view line, std::size_t at) {
     using namespace line_signs;
+    // Most lines that get here are Java's frames.
+    if (!in_statement_ && (line.starts_with("\tat ") || line.starts_with("\t\tat "))) {
+      below_frames_ = true;
+      return false;
+    }
     line = trim_right(uncoloured(line), "\r");
     if (line.empty() || at < message_end_) return false;
     if (is_slow_statement() && (in_statement_ || line[0] == '#' || line.starts_with("SET "))) {

@@ -31,7 +31,15 @@ bool is_logged_request(std::string_view line) {
   // Rails logs the start and the end of a request on separate lines.
   if (without_tags(line).starts_with("Started ")) return line.find("\" for ") != line.npos;
   const bool is_rails = without_tags(line).starts_with("Completed ");
-  if (!is_rails && line.find('/') == line.npos) return false;
+  // Parsing the fields is slow, so look for a word that could be a status first.
+  const auto is_status = [](std::string_view word) { return word.size() == 3 && word[0] <= '5'; };
+  bool may_have_status = false;
+  for (std::size_t at = 0; at < line.size() && !may_have_status; ++at) {
+    const std::size_t begin = at;
+    while (at < line.size() && is_digit(line[at])) ++at;
+    may_have_status = is_status(line.substr(begin, at - begin));
+  }
+  if (!may_have_status || (!is_rails && line.find('/') == line.npos)) return false;
   static const field_name status("status");
   static const field_name method("method");
   static const field_name path("path");
@@ -67,12 +75,11 @@ bool continues_statement(std::string_view line) {
          (!is_prose && std::ranges::count(keywords, fold_ascii(word)) > 0);
 }
 
-// Some programs, such as Django, write messages that only their format recognizes.
-bool identifies_builtin_format(std::string_view line) {
-  return std::ranges::any_of(builtin_formats(), [line](const format_ptr& format) {
-    const line_fit fit = format->fit(line);
-    return fit.fits == line_fit::role::begins_entry && !fit.common;
-  });
+// Django's messages, such as "Not Found: /tea", have a level that only their format knows.
+bool is_django_message(std::string_view line) {
+  static const format_ptr django = format_set().find("django");
+  return (line.find(": /") != line.npos || line.starts_with("Invalid HTTP_HOST")) &&
+         django->fit(line).fits == line_fit::role::begins_entry;
 }
 
 bool may_name_failure(std::string_view line) {
@@ -115,7 +122,7 @@ bool begins_other_message(std::string_view line, header usual) {
 bool is_logger_line(std::string_view line) {
   if (line.empty() || line[0] == ' ' || line[0] == '\t' || is_box_line(line)) return false;
   if (is_go_call(line) || may_name_failure(line) || continues_statement(line)) return false;
-  return is_logged_request(line) || identifies_builtin_format(line) ||
+  return is_logged_request(line) || is_django_message(line) ||
          (has_level_in_header(line) && heading_reader().level(line) != line_level::none);
 }
 
@@ -123,11 +130,14 @@ bool has_own_heading(std::string_view line) {
   if (line.starts_with(' ')) {  // Some loggers pad their level or time on the left.
     return begins_with_time(trim_left(line)) || leading_level(line.substr(1)) != line_level::none;
   }
-  if (line.empty() || line[0] == '\t' || continues_statement(line)) return false;
+  if (line.empty() || line[0] == '\t') return false;
+  // Crash reports list hundreds of values such as "used_memory:9", which need no further parsing.
+  if (line.find(' ') == line.npos && line.find('\t') == line.npos) return begins_message(line);
+  if (continues_statement(line)) return false;
   // A time in quotes is a value, and one that ends in GMT belongs to an HTTP header.
   const bool has_time = is_dated(line.substr(0, line.find('\''))) && !line.ends_with(" GMT");
   if (has_time || begins_message(line) || is_logged_request(line)) return true;
-  if (identifies_builtin_format(line)) return true;
+  if (is_django_message(line)) return true;
   // Crash reports have titles such as "------ STACK TRACE ------".
   const line_level level = heading_reader().level(line);
   return begins_with_any(line, {"---", "===", "***"}) ? level >= line_level::warn
