@@ -80,19 +80,25 @@ class entry_body {
   // Returns false if lines that are appended later may change the results so far.
   bool is_settled() const { return is_settled_; }
 
+  // Skips the Java frames at offset `at`, which make up most of some logs. Returns their end.
+  std::size_t skip_frames(std::size_t at) {
+    if (in_statement_) return at;
+    while (lines_.substr(at).starts_with("\tat ") || lines_.substr(at).starts_with("\t\tat ")) {
+      at = std::min(lines_.find('\n', at), lines_.size() - 1) + 1;
+      below_frames_ = true;
+    }
+    return at;
+  }
+
   // Examines the next line that does not fit the format. It begins at offset `at`.
   bool ends_before(std::string_view line, std::size_t at) {
     using namespace line_signs;
-    // Most lines that get here are Java's frames.
-    if (!in_statement_ && (line.starts_with("\tat ") || line.starts_with("\t\tat "))) {
-      below_frames_ = true;
-      return false;
+    if (is_slow_statement() &&
+        (in_statement_ || line.starts_with('#') || line.starts_with("SET "))) {
+      return ends_statement(trim_right(line, "\r"));
     }
     line = trim_right(uncoloured(line), "\r");
     if (line.empty() || at < message_end_) return false;
-    if (is_slow_statement() && (in_statement_ || line[0] == '#' || line.starts_with("SET "))) {
-      return ends_statement(line);
-    }
     if (is_frame(line)) {
       below_frames_ = true;
       return false;
@@ -123,8 +129,8 @@ class entry_body {
   }
 
   bool is_slow_statement() const {
-    return lines_[begin_] == '#' &&
-           line_signs::begins_with_any(lines_.substr(begin_), {"# Time: ", "# User@Host: "});
+    const std::string_view entry = lines_.substr(begin_);
+    return entry.starts_with("# Time: ") || entry.starts_with("# User@Host: ");
   }
 
   bool is_harmless(std::size_t end) const {
@@ -143,19 +149,21 @@ class entry_body {
   bool ends_statement(std::string_view line) {
     if (!in_statement_) {
       in_statement_ = line.starts_with("SET ") && line.find("timestamp=") != line.npos;
+      quote_ = '\n';
       return false;
     }
     if (quote_ == 0 && (line_signs::begins_with_time(line) || line_signs::is_logger_line(line))) {
       return true;
     }
-    for (std::size_t i = 0; i < line.size(); i += line[i] == '\\' ? 2U : 1U) {
+    in_statement_ = !line.ends_with(';');
+    if (quote_ == '\n') quote_ = 0;
+    for (std::size_t i = 0; in_statement_ && i < line.size(); i += line[i] == '\\' ? 2U : 1U) {
       if (line[i] == quote_) {
         quote_ = 0;
       } else if (quote_ == 0 && (line[i] == '\'' || line[i] == '"')) {
         quote_ = line[i];
       }
     }
-    in_statement_ = !line.ends_with(';');
     return false;
   }
 
@@ -205,7 +213,8 @@ class entry_body {
   std::size_t begin_;
   std::size_t message_end_ = 0;
   int python_lines_left_ = 0;  // The number of unindented lines that a traceback may still have.
-  char quote_ = 0;             // The statement's open quotation mark, if any.
+  // The statement's open quotation mark, 0 if there is none, or a line feed before its first line.
+  char quote_ = 0;
   bool in_statement_ = false;
   bool is_chained_ = false;  // True if the last unindented line announced a further traceback.
   bool below_frames_ = false;
@@ -215,7 +224,8 @@ class entry_body {
 // MySQL's slow log may share a stream with another log, and only its format keeps an entry whole.
 line_fit fit_to_slow_log(std::string_view line) {
   static const format_ptr slow_log = format_set().find("mysql-slow");
-  return line.starts_with("# ") ? slow_log->fit(line) : line_fit();
+  const bool may_begin = line.starts_with("# Time: ") || line.starts_with("# User@Host: ");
+  return may_begin ? slow_log->fit(line) : line_fit();
 }
 
 }  // namespace
@@ -252,7 +262,8 @@ std::size_t entry_starts::find(std::string_view lines, std::vector<std::uint32_t
     } else if (role == verdict::undecided) {
       undecided.add(at);
     }
-    at = feed + 1;
+    const bool may_skip = role == verdict::may_continue && feed < lines.size();
+    at = may_skip ? body.skip_frames(feed + 1) : feed + 1;
   }
   return std::min(unsettled, undecided.end_range(lines.size()));
 }

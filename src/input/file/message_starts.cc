@@ -26,19 +26,34 @@ bool has_level_word(std::string_view line) {
   return false;
 }
 
+// Parsing a line is slow, so one pass over its words first rules out what it cannot contain.
+struct possible_signs {
+  explicit possible_signs(std::string_view line) : level(line[0] == '{' || line[0] == '<') {
+    for (std::size_t at = 0; at < line.size(); ++at) {
+      const std::size_t begin = at;
+      while (at < line.size() && is_alphanumeric(line[at])) ++at;
+      const std::string_view word = line.substr(begin, at - begin);
+      if (word.empty()) continue;
+      const std::string_view rest = line.substr(at);
+      if (is_digit(word.back())) {
+        time = time || (rest.size() > 1 && rest[0] == ':' && is_digit(rest[1]));
+        status = status || (word.size() == 3 && word[0] <= '5');
+      } else {
+        level = level || word.back() < 'a' || rest.starts_with('=') ||
+                (word.size() > 2 && level_of_word(word) != line_level::none);
+      }
+    }
+  }
+  bool level;
+  bool time = false;
+  bool status = false;
+};
+
 // A request line in a dump of HTTP headers has no status, so it does not count.
-bool is_logged_request(std::string_view line) {
+bool is_logged_request(std::string_view line, bool may_have_status) {
   // Rails logs the start and the end of a request on separate lines.
   if (without_tags(line).starts_with("Started ")) return line.find("\" for ") != line.npos;
   const bool is_rails = without_tags(line).starts_with("Completed ");
-  // Parsing the fields is slow, so look for a word that could be a status first.
-  const auto is_status = [](std::string_view word) { return word.size() == 3 && word[0] <= '5'; };
-  bool may_have_status = false;
-  for (std::size_t at = 0; at < line.size() && !may_have_status; ++at) {
-    const std::size_t begin = at;
-    while (at < line.size() && is_digit(line[at])) ++at;
-    may_have_status = is_status(line.substr(begin, at - begin));
-  }
   if (!may_have_status || (!is_rails && line.find('/') == line.npos)) return false;
   static const field_name status("status");
   static const field_name method("method");
@@ -122,8 +137,10 @@ bool begins_other_message(std::string_view line, header usual) {
 bool is_logger_line(std::string_view line) {
   if (line.empty() || line[0] == ' ' || line[0] == '\t' || is_box_line(line)) return false;
   if (is_go_call(line) || may_name_failure(line) || continues_statement(line)) return false;
-  return is_logged_request(line) || is_django_message(line) ||
-         (has_level_in_header(line) && heading_reader().level(line) != line_level::none);
+  const possible_signs may_have(line);
+  return is_logged_request(line, may_have.status) || is_django_message(line) ||
+         (may_have.level && has_level_in_header(line) &&
+          heading_reader().level(line) != line_level::none);
 }
 
 bool has_own_heading(std::string_view line) {
@@ -133,11 +150,14 @@ bool has_own_heading(std::string_view line) {
   if (line.empty() || line[0] == '\t') return false;
   // Crash reports list hundreds of values such as "used_memory:9", which need no further parsing.
   if (line.find(' ') == line.npos && line.find('\t') == line.npos) return begins_message(line);
-  if (continues_statement(line)) return false;
-  // A time in quotes is a value, and one that ends in GMT belongs to an HTTP header.
-  const bool has_time = is_dated(line.substr(0, line.find('\''))) && !line.ends_with(" GMT");
-  if (has_time || begins_message(line) || is_logged_request(line)) return true;
   if (is_django_message(line)) return true;
+  const possible_signs may_have(line);
+  if (!(may_have.level || may_have.time || may_have.status) || continues_statement(line))
+    return false;
+  // A time in quotes is a value, and one that ends in GMT belongs to an HTTP header.
+  const bool has_time =
+      may_have.time && is_dated(line.substr(0, line.find('\''))) && !line.ends_with(" GMT");
+  if (has_time || begins_message(line) || is_logged_request(line, may_have.status)) return true;
   // Crash reports have titles such as "------ STACK TRACE ------".
   const line_level level = heading_reader().level(line);
   return begins_with_any(line, {"---", "===", "***"}) ? level >= line_level::warn
