@@ -134,21 +134,69 @@ void take_fraction(date_scan& c, date_text& date) {
   }
 }
 
+struct half_of_day {
+  std::size_t size = 0;  // This is 0 if the text does not begin with a form of AM or PM.
+  bool is_afternoon = false;
+};
+
+// Parses "pm", "P.M.", "p. m." and the translations that Java writes, with or without a space.
+half_of_day localized_half_of_day(std::string_view text) {
+  // Each word for the morning is followed by the word for the afternoon.
+  static constexpr auto words =
+      std::to_array<std::string_view>({"FM", "EM", "VORM.", "NACHM.", "DOP.", "ODP.", "AP.", "IP.",
+                                       "ÖÖ", "ÖS", "午前", "午後", "오전", "오후", "上午", "下午"});
+  date_scan c(text);
+  const auto take_space = [&c] {
+    return c.take(' ') || c.take_text("\xC2\xA0") || c.take_text("\xE2\x80\xAF");
+  };
+  take_space();
+  if (!is_letter(c.peek()) && (c.peek() & 0x80) == 0) return {};
+  bool is_afternoon = fold_ascii(c.peek()) == 'p';
+  const auto* const word =
+      std::ranges::find_if(words, [&c](std::string_view one) { return c.take_text(one); });
+  if (word != words.end()) {
+    is_afternoon = (word - words.begin()) % 2 == 1;
+  } else {
+    if (!c.take_one_of("AaPp")) return {};
+    const bool is_dotted = c.take('.');
+    if (is_dotted) take_space();
+    if (!c.take_one_of("Mm")) return {};
+    if (is_dotted) c.take('.');
+  }
+  const std::size_t size = text.size() - c.rest().size();
+  return c.at_end() || c.take_one_of(" \t\r\n,:;|])\"") ? half_of_day{size, is_afternoon}
+                                                        : half_of_day{};
+}
+
+// In a syslog header, which has no year, a word such as "pm" before "sshd[7]:" names the host.
+bool precedes_syslog_tag(std::string_view text) {
+  take_until(text, ' ');
+  const std::string_view tag = take_until(text, ' ');
+  return tag.ends_with(':') && !date_capital(tag.front());
+}
+
 // Parses "AM" or "PM" after a space or the narrow space that newer Java versions write. A
-// standalone date may also use "2:30pm". Returns false if the hour is not between 1 and 12.
-bool take_half_of_day(date_scan& c, int& hour, bool& said) {
+// standalone date may also use "2:30pm". Returns false if the hour is not between 1 and 12. Other
+// forms could be words of the message, so they are ignored after such an hour.
+bool take_half_of_day(date_scan& c, date_text& date, int& hour, bool& said) {
   date_scan ahead = c;
-  if (!ahead.take(' ') && !ahead.take_text("\xE2\x80\xAF") && !c.whole()) return true;
+  const bool is_spaced = ahead.take(' ') || ahead.take_text("\xE2\x80\xAF") || c.whole();
   const auto folded = [&](std::ptrdiff_t at) {
     const char letter = ahead.peek(at);
     return c.whole() && is_letter(letter) ? static_cast<char>(letter & ~0x20) : letter;
   };
-  const char half = folded(0);
-  if ((half != 'A' && half != 'P') || folded(1) != 'M' || is_letter(ahead.peek(2))) return true;
-  if (hour < 1 || hour > 12) return false;
-  hour = hour % 12 + (half == 'P' ? 12 : 0);
-  ahead.skip(2);
-  c = ahead;
+  half_of_day half{c.rest().size() - ahead.rest().size() + 2, folded(0) == 'P'};
+  const bool is_english = is_spaced && (folded(0) == 'A' || folded(0) == 'P') && folded(1) == 'M' &&
+                          !is_letter(ahead.peek(2));
+  if (hour < 1 || hour > 12) return !is_english;
+  if (!is_english) {
+    half = localized_half_of_day(c.rest());
+    if (half.size == 0) return true;
+    if (date.year == 0 && precedes_syslog_tag(c.rest().substr(half.size))) return true;
+    date.is_localized = true;
+  }
+  hour = hour % 12 + (half.is_afternoon ? 12 : 0);
+  c.skip(half.size);
   said = true;
   return true;
 }
@@ -251,7 +299,7 @@ bool take_clock(date_scan& c, date_text& date, bool hour_alone = false) {
   if (is_digit(c.peek())) return false;
   if (date.finest == part::second) take_fraction(c, date);
   bool halved = false;
-  if (!take_half_of_day(c, hour, halved)) return false;
+  if (!take_half_of_day(c, date, hour, halved)) return false;
   if (date.finest == part::hour && !halved && !hour_alone) return false;
   if (date.finest == part::hour && halved) date.finest = part::minute;
   take_zone(c, date);
@@ -298,7 +346,31 @@ bool take_time_of_day(date_scan& c, date_text& date, std::string_view gaps) {
   return take_clock(c, date, by_letter);
 }
 
-bool take_month(date_scan& c, int& month) {
+// Java abbreviates the months in this way in Austrian German, Czech, Finnish, Polish, Russian and
+// Turkish. Names that month_named() knows are left out.
+std::optional<int> localized_month(std::string_view word) {
+  static constexpr std::array<std::string_view, 12> names{
+      " Jän led tammi tammik sty янв Oca ",  " úno helmi helmik lut фев февр Şub ",
+      " bře maalis maalisk мар март ",       " dub huhti huhtik kwi апр Nis ",
+      " kvě touko toukok май мая ",          " čvn kesä kesäk cze июн июнь Haz ",
+      " čvc heinä heinäk lip июл июль Tem ", " srp elo elok sie авг Ağu ",
+      " zář syys syysk wrz сен сент Eyl ",   " říj loka lokak paź окт Eki ",
+      " lis marras marrask ноя нояб Kas ",   " pro joulu jouluk gru дек Ara "};
+  const std::string spaced = " " + std::string(word) + " ";
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    if (names[i].find(spaced) != std::string_view::npos) return static_cast<int>(i) + 1;
+  }
+  return std::nullopt;
+}
+
+bool take_month(date_scan& c, date_text& date) {
+  int& month = date.month;
+  if (date_scan ahead = c; ahead.one_or_two_digits(month)) {
+    if (!ahead.take_text("月") && !ahead.take_text("월")) return false;
+    c = ahead;
+    date.is_localized = true;
+    return true;
+  }
   const std::string_view word = c.word();
   if (word.size() < 3) return false;
   // Try the common English abbreviations first.
@@ -314,8 +386,12 @@ bool take_month(date_scan& c, int& month) {
     ++behind;
   }
   if (behind == word.size() + 3) return false;
-  const auto found = month_named(word);
-  if (!found) return false;
+  std::optional<int> found = month_named(word);
+  if (!found) {
+    found = localized_month(word);
+    if (!found) return false;
+    date.is_localized = true;
+  }
   c.skip(word.size());
   month = *found;
   return true;
@@ -366,7 +442,7 @@ bool read_year_first(date_scan& c, date_text& date) {
   if (mark != '-' && mark != '/' && mark != '.') return false;
   c.skip(1);
   // Boost.Log writes "2026-Dec-21".
-  if (!take_part(date.month) && !take_month(c, date.month)) return false;
+  if (!take_part(date.month) && !take_month(c, date)) return false;
   if (!c.take(mark) || !take_part(date.day)) return false;
   if (c.peek(3) == '.' && c.peek() == '-') return take_dotted_clock(c, date);
   return take_time_of_day(c, date, "T t_-:\t,|");
@@ -388,8 +464,8 @@ bool read_short_year(date_scan& c, date_text& date) {
 
 bool read_month_first(date_scan& c, date_text& date) {
   const std::string_view gaps = c.whole() ? " -/" : " ";
-  if (is_digit(c.peek()) && (!c.number<4>(date.year) || !c.take(' '))) return false;
-  if (!take_month(c, date.month)) return false;
+  if (c.number<4>(date.year) && !c.take(' ')) return false;
+  if (!take_month(c, date)) return false;
   c.take('.');
   if (!c.take_one_of(gaps)) return false;
   c.take(' ');
@@ -419,8 +495,9 @@ bool read_day_first(date_scan& c, date_text& date) {
     c.take(' ');
     mark = ' ';
   }
-  if (!take_month(c, date.month)) return false;
+  if (!take_month(c, date)) return false;
   if (mark == ' ') c.take('.');
+  if (c.peek(1) == '-' && c.take('.')) date.is_localized = true;  // Tomcat's "04-janv.-2027".
   date_scan behind_year = c;
   if (behind_year.take(mark)) {
     if (behind_year.number<4>(date.year)) {
@@ -533,6 +610,7 @@ std::optional<second_rest> read_second_rest(std::string_view text) {
   if (c.peek() != ':') take_fraction(c, date);
   const bool utc = c.peek() == 'Z' && !is_letter(c.peek(1));
   if (!utc) {
+    if (localized_half_of_day(c.rest()).size > 0) return std::nullopt;
     if (!c.take(' ') || c.peek() == '+' || c.peek() == '-') return std::nullopt;
     const std::string_view word = date_capital(c.peek()) ? c.word() : std::string_view();
     if (word == "AM" || word == "PM" || zone_named(word)) return std::nullopt;
@@ -563,6 +641,7 @@ std::optional<date_format> read_any_date(std::string_view text, date_text& date)
   switch (digits) {
     case 1:
     case 2:
+      if ((text[digits] & 0x80) != 0 && is(month_first)) return month_first;
       for (const date_format format : {day_first, short_year, month_day, numbers}) {
         if (is(format)) return format;
       }

@@ -23,9 +23,10 @@ parameters::value_type own_reading_mark(const parameters& question) {
     if (p.first == "where" || p.first == "search" || p.first == "extract") conditions.push_back(p);
   }
   const auto q = erasure_query(conditions, ulid_min, ulid_max);
-  const std::uint32_t rules = q ? oldest_rules_for(*q) : field_rules;
+  const bool has_formats = !definitions_in(question).empty();
+  const std::uint32_t rules = q && !has_formats ? oldest_rules_for(*q) : field_rules;
   // The suffix stops the erasure on a node that would ignore the definitions (rule E21).
-  const char* const suffix = definitions_in(question).empty() ? "" : ".formats";
+  const char* const suffix = has_formats ? ".formats" : "";
   return {std::string(reading_parameter),
           "reading-" + std::to_string(rules) + "." + std::to_string(shape_rules) + suffix};
 }

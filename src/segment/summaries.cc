@@ -159,10 +159,8 @@ struct file_summaries::directory {
 
 file_summaries::file_summaries(std::shared_ptr<data_file> file, const store_footer& footer)
     : file_(std::move(file)), index_(footer.summaries), blocks_(footer.blocks.size()) {
-  text_records_.reserve(blocks_);
-  for (const auto& block : footer.blocks) {
-    text_records_.push_back(block.header.columnar ? 0 : block.header.records);
-  }
+  records_.reserve(blocks_);
+  for (const auto& block : footer.blocks) records_.push_back(block.header.records);
 }
 
 template <class T>
@@ -231,16 +229,22 @@ result<summary_page_ptr> file_summaries::find(std::string_view name) const {
   return at->page.get(any, [&] { return kept(read_page(*names, *at), &summary_page::table_); });
 }
 
-result<summary_page_ptr> file_summaries::find_line_levels() const {
+result<summary_page_ptr> file_summaries::find_stated_levels() const {
   const auto load = [this]() -> result<summary_page_ptr> {
     auto page = std::make_shared<summary_page>();
     TRY_LET(page->original_, find("level"));
+    TRY_LET(const summary_page_ptr statuses, find("status"));
     page->every_name_ = page->original_->every_name_;
     page->values_ = page->original_->values_;
     page->entries_.reserve(blocks_);
     for (std::uint32_t block = 0; block < blocks_; ++block) {
       const summary_page::entry& entry = page->original_->of(block);
-      page->entries_.push_back(entry.lines >= text_records_[block] ? entry : summary_page::entry());
+      const summary_page::entry& status = statuses->of(block);
+      const auto is_error = [&](const auto& one) { return page->values_[one.value] == "error"; };
+      const bool lacks_status = status.kind == summary_kind::listed && status.shares.empty();
+      const bool is_valid = entry.kind == summary_kind::listed && entry.lines >= records_[block] &&
+                            (lacks_status || std::ranges::none_of(entry.shares, is_error));
+      page->entries_.push_back(is_valid ? entry : summary_page::entry());
       page->entries_.back().block = block;
     }
     summary_page_ptr finished = std::move(page);
@@ -248,7 +252,7 @@ result<summary_page_ptr> file_summaries::find_line_levels() const {
     if (file_->indexes) file_->indexes->keep(finished, bytes, file_);
     return finished;
   };
-  return line_levels_.get([](const auto&) { return true; }, load);
+  return stated_levels_.get([](const auto&) { return true; }, load);
 }
 
 result<loaded_summaries> file_summaries::load() const {

@@ -30,6 +30,8 @@ struct date_text {
   std::string_view zone_name = {};
   part finest = part::second;
   order slashes = order::unsaid;
+  // True if the date has a month's name or a form of AM or PM that oklog 0.7.0 did not know.
+  bool is_localized = false;
   std::size_t size = 0;  // The length of the date in the text, in bytes.
 };
 

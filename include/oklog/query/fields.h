@@ -26,7 +26,7 @@ inline constexpr std::size_t fields_max = 10'000;         // The most fields lis
 
 // The version of the parsing rules. Results may be cached or merged between nodes only within one
 // version. Increase this number whenever a line's fields or level may change.
-inline constexpr std::uint32_t field_rules = 6;
+inline constexpr std::uint32_t field_rules = 7;
 
 // The `path` of a request without its query. It is derived from `path` whenever it is read, so
 // surveys and summaries never include it.
@@ -37,17 +37,22 @@ inline std::string_view without_url_query(std::string_view path) {
 
 // Returns the oldest version of the rules that reads this field as the current version does.
 inline std::uint32_t oldest_rules_for(std::string_view name) {
-  if (name == "level" || without_wrappers(name) == url_path_field) return 6;
-  return without_wrappers(name) == "client" ? 5 : 4;
+  const bool is_level = name == "level";
+  name = without_wrappers(name);
+  for (const std::string_view corrected : {"client", "user", "method", "path", "url_path",
+                                           "protocol", "status", "bytes", "referer", "agent"}) {
+    if (name == corrected) return 7;
+  }
+  return is_level ? 7 : 4;
 }
 // Returns true if a column or summary that was written under `rules` is valid for this field.
 inline bool is_valid_for(std::string_view name, std::uint32_t rules) {
   return rules >= oldest_rules_for(name) && rules <= field_rules;
 }
-// Returns true if levels that were stored under `rules` are valid except for records that have
-// several lines and no stored level. Columnar blocks never contain records of several lines.
-inline bool has_valid_line_levels(std::uint32_t rules) {
-  return rules == 5 || is_valid_for("level", rules);
+// Returns true if the levels that were stored under `rules` are valid, apart from those that a
+// request's status may have decided. These are `error` and the absence of a level.
+inline bool has_valid_stated_levels(std::uint32_t rules) {
+  return rules >= 5 && rules <= field_rules;
 }
 
 // A field that holds every line's pattern (shape.h). Conditions refer to patterns by their IDs.

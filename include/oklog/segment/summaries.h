@@ -122,9 +122,9 @@ class file_summaries {
   std::uint32_t rules() const { return index_.rules; }
   // Never returns null.
   result<summary_page_ptr> find(std::string_view name) const;
-  // Returns the page of `level`, in which a block is unknown if it is not columnar and one of its
-  // records has no level. Only such a block can have a record of several lines without a level.
-  result<summary_page_ptr> find_line_levels() const;
+  // Returns the page of `level`, in which a block is unknown if a request's status may decide a
+  // level. This is so if a record has no level, or if the block has both errors and a `status`.
+  result<summary_page_ptr> find_stated_levels() const;
   result<loaded_summaries> load() const;
 
  private:
@@ -139,9 +139,9 @@ class file_summaries {
   std::shared_ptr<data_file> file_;
   summary_index index_;
   std::size_t blocks_;
-  std::vector<std::uint32_t> text_records_;  // The records in each block, or 0 if it is columnar.
+  std::vector<std::uint32_t> records_;  // The number of records in each block.
   remembered<directory> directory_;
-  remembered<summary_page> line_levels_;
+  remembered<summary_page> stated_levels_;
 };
 
 // Reads the summaries from the file, bypassing the cache. Fails like `file_summaries`.

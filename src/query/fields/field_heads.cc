@@ -8,6 +8,7 @@
 #include "oklog/base/text.h"
 #include "oklog/base/utf16.h"
 #include "oklog/query/fields.h"
+#include "oklog/query/reading/earlier_rules.h"
 #include "query/fields/field_time.h"
 #include "query/fields/framework_lines.h"
 #include "query/fields/proxy_lines.h"
@@ -122,8 +123,33 @@ void pass_spaces(std::string_view& text) {
   text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
 }
 
+// This ignores the values of digits, so that it agrees for all lines of a template.
+bool resembles_address(std::string_view word) {
+  if (word.find_first_not_of("0123456789abcdef.:") != word.npos) return false;
+  return std::ranges::count(word, '.') == 3 || std::ranges::count(word, ':') > 2 ||
+         word.find("::") != word.npos;
+}
+
+// A visitor chooses the user name, which may contain spaces and imitate an address. If `front` has
+// "ADDRESS - " before `client`, this corrects the line or removes the fields that are ambiguous.
+void correct_client(std::string_view front, std::string_view client, access_line& line) {
+  const std::string_view before(front.data(), client.data());
+  for (auto dash = before.find(" - "); dash != before.npos; dash = before.find(" - ", dash + 1)) {
+    const std::string_view first = before.substr(0, dash);
+    const std::string_view address = first.substr(first.rfind(' ') + 1);
+    if (!resembles_address(address) || !added_formats::uses_version_7()) continue;
+    const std::string_view user = trim(front.substr(dash + 3), " ");
+    const bool is_ambiguous = resembles_address(line.client);
+    const bool has_columns = user.starts_with('-') || user.find(" -") != user.npos;
+    line.client = is_ambiguous ? std::string_view() : first_forwarded_address(first, address);
+    line.user = is_ambiguous || has_columns ? std::string_view() : user;
+    return;
+  }
+}
+
 // Parses CLIENT - USER, which may have extra text before it or one extra value after it.
 bool take_client(std::string_view front, access_line& line) {
+  const std::string_view whole = front;
   const char* const begin = front.data();
   const auto take_last = [&front] {
     front = front.substr(0, front.find_last_not_of(' ') + 1);
@@ -142,6 +168,7 @@ bool take_client(std::string_view front, access_line& line) {
   }
   line.user = unless_dash(user);
   line.client = unless_dash(first_forwarded_address({begin, client.end()}, client));
+  if (!front.empty()) correct_client(whole, client, line);
   return true;
 }
 
@@ -170,19 +197,101 @@ bool take_status(std::string_view& text, int others, access_line& line) {
   return false;
 }
 
+struct access_value {
+  std::string_view text;
+  bool is_quoted = false;
+
+  bool has_three_digits() const { return text.size() == 3 && all_digits(text); }
+  bool is_missing() const { return text == "-" && !is_quoted; }
+};
+
+access_value take_access_value(std::string_view& text) {
+  pass_spaces(text);
+  const auto quoted = take_quoted(text);
+  return {quoted ? *quoted : take_until(text, ' '), quoted.has_value()};
+}
+
+// Returns true for the codes that servers use, and so not for a port such as 443.
+bool is_known_status(const access_value& value) {
+  constexpr auto ranges =
+      std::to_array<std::pair<std::string_view, std::string_view>>({{"100", "103"},
+                                                                    {"200", "208"},
+                                                                    {"226", "226"},
+                                                                    {"300", "308"},
+                                                                    {"400", "431"},
+                                                                    {"444", "444"},
+                                                                    {"451", "451"},
+                                                                    {"494", "511"},
+                                                                    {"520", "530"}});
+  return value.has_three_digits() && std::ranges::any_of(ranges, [&](const auto& range) {
+           return value.text >= range.first && value.text <= range.second;
+         });
+}
+
+// Handles lines in which take_status() could mistake the size for the status, and returns false for
+// all others. `earlier` is a possible status before the request, or "". The line gets no status if
+// two values could be it. variable_guards.cc must guard every digit that this examines.
+bool take_unusual_status(std::string_view& text, std::string_view earlier, access_line& line) {
+  constexpr int others_max = 3;
+  std::string_view rest = text;
+  access_value value = take_access_value(rest);
+  if (earlier.empty() && value.has_three_digits() && !value.is_quoted) return false;
+  const access_value first = value;
+  const std::string_view after_first = rest;
+  bool passed_status = false;  // An earlier value may be the status in a notation such as [502].
+  for (int others = 0; others <= others_max; ++others) {
+    const access_value next = take_access_value(rest);
+    const bool precedes_size = all_digits(next.text) || next.is_missing();
+    if (value.has_three_digits() && !earlier.empty()) {
+      if (precedes_size && value.text[0] >= '1' && value.text[0] <= '5') {
+        text = rest;
+        return true;
+      }
+    } else if (others == 0 && (value.has_three_digits() || value.is_missing()) && earlier.empty()) {
+      const bool ends_numbers = trim_left(rest, " ").empty() || trim_left(rest, " ")[0] == '"';
+      if (value.is_quoted ? precedes_size || next.text == "-" : precedes_size && ends_numbers) {
+        line.status = unless_dash(value.text);
+        line.bytes = unless_dash(next.text);
+        text = rest;
+        return true;
+      }
+    } else if (value.has_three_digits() && !value.is_quoted) {
+      if (!passed_status || precedes_size) return false;
+      text = {value.text.end(), text.end()};
+      return true;
+    }
+    const std::string_view bare = trim(value.text.substr(value.text.find('=') + 1), "[]()',;");
+    passed_status = passed_status || bare == "0" || access_value{bare}.has_three_digits();
+    value = next;
+  }
+  if (earlier.empty()) return false;
+  line.status = earlier;
+  if (all_digits(first.text)) line.bytes = first.text;
+  if (all_digits(first.text) || first.is_missing()) text = after_first;
+  return true;
+}
+
 // Parses the request, then the status and size. A server may log extra values before each part.
 bool take_answer(std::string_view& text, access_line& line) {
   constexpr int others_max = 3;
+  std::string_view earlier;
   for (int others = 0; others <= others_max; ++others) {
-    pass_spaces(text);
-    const auto quoted = take_quoted(text);
-    if (!quoted) take_until(text, ' ');
-    const bool request = quoted && is_request(*quoted);
-    if (!request && (!quoted || others > 0)) continue;
-    if (take_status(text, request ? others_max : 0, line)) {
-      take_request(*quoted, line);
-      return true;
+    const access_value value = take_access_value(text);
+    const bool request = value.is_quoted && is_request(value.text);
+    if (is_known_status(value)) earlier = value.text;
+    if (value.text.ends_with(']')) earlier = {};  // A user name has imitated the time.
+    if (!request && (!value.is_quoted || others > 0)) continue;
+    access_line corrected = line;
+    std::string_view rest = text;
+    if (request && take_unusual_status(rest, earlier, corrected) &&
+        added_formats::uses_version_7()) {
+      line = corrected;
+      text = rest;
+    } else if (!take_status(text, request ? others_max : 0, line)) {
+      continue;
     }
+    take_request(value.text, line);
+    return true;
   }
   return false;
 }

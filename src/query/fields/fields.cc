@@ -363,6 +363,7 @@ field_values field_reader::find_in_text(const field_name& name, const record_ori
       b_->values.push_back(name.is_level() ? as_level(value) : value);
       return {truth::yes, b_->values};
     }
+    if (format->reserves_field(name.name())) return {truth::no, {}};
   }
   if (name.may_be_in(text)) {
     if (!parsed) b_->read(text);
@@ -416,7 +417,13 @@ std::span<const text_field> field_reader::all(std::string_view text, const label
       return f.name == level_field && is_quoted_level(f.value);
     });
   }
-  for (const text_field& own : format_fields(text, labels, formats)) {
+  const std::span<const text_field> of_format = format_fields(text, labels, formats);
+  if (!of_format.empty()) {
+    const log_format& format = *formats.format_of(labels);
+    b_->fields.drop(
+        [&](const text_field& f, std::size_t) { return format.reserves_field(f.name); });
+  }
+  for (const text_field& own : of_format) {
     b_->fields.drop([&own](const text_field& f, std::size_t) { return f.name == own.name; });
     b_->fields.add(own.name, own.value, own.type);
   }

@@ -25,11 +25,13 @@ struct request_format {
   std::string_view before;
   std::string_view after;
   bool needs_protocol = false;
+  bool needs_version_7 = false;
 };
 
 constexpr std::array request_formats{
     request_format{"{client} -", "\" {status}"},                       // Uvicorn
     request_format{"", "\" {status} {bytes}"},                         // Django, aiohttp
+    request_format{"{Status}", "\" {Number}", false, true},            // Either may be the status.
     request_format{"", "\" {status}"},                                 // PHP-FPM
     request_format{"", "\" from {client} - {status} {bytes}B"},        // chi
     request_format{"| {status} | {Duration} | {client} |", ""},        // Gin, Fiber
@@ -107,7 +109,7 @@ std::string_view client_address(std::string_view word) {
 
 // May shorten `value` to the part that becomes the field.
 bool fits_placeholder(std::string_view name, std::string_view& value) {
-  if (name == "status") return is_response_status(value);
+  if (name == "status" || name == "Status") return is_response_status(value);
   if (name == "bytes") return value == "-" || all_digits(value);
   if (name == "total_ms" || name == "Number") return is_plain_decimal(value);
   if (name == "protocol") return value.starts_with("HTTP/");
@@ -251,7 +253,8 @@ bool list_request_fields(std::string_view text, std::vector<head_field>& out) {
   if (!request) return false;
   const std::size_t size = out.size();
   for (const request_format& format : request_formats) {
-    if (!fits_request_format(format, *request, out)) {
+    if (!fits_request_format(format, *request, out) ||
+        (format.needs_version_7 && !added_formats::uses_version_7())) {
       out.resize(size);
       continue;
     }

@@ -56,6 +56,7 @@ class variable_guards::planner {
 
   void run() {
     mark_pair_names();
+    find_request();
     if (brace_ != text_.npos) mark_member_names();
     has_escapes_ = text_.find('\\') != text_.npos;
     if (has_escapes_ || text_.find('\t') != text_.npos) {
@@ -100,6 +101,15 @@ class variable_guards::planner {
     const auto in_name = [](char c) { return !stops.has(c); };
     for (std::size_t end = text_.find('='); end != text_.npos; end = text_.find('=', end + 1)) {
       mark_exact(run_begin(end, in_name), end);
+    }
+  }
+
+  // Finds the text that may lie between an access log's time and its quoted request.
+  void find_request() {
+    time_end_ = text_.find("] ");
+    const auto in_method = [](char c) { return is_upper(c) || c == '-' || c == '_'; };
+    for (auto i = text_.find('"', time_end_); i != text_.npos; i = text_.find('"', i + 1)) {
+      if (in_method(at(i + 1)) && in_method(at(i + 2)) && in_method(at(i + 3))) request_ = i;
     }
   }
 
@@ -197,8 +207,10 @@ class variable_guards::planner {
     const bool is_priority = before() == '<' && after() == '>';
     const bool is_facility = is_lower(before()) && after() == '.' && is_letter(after(2));
     const bool is_cometbft = before() == '[' && is_upper(before(2));
-    if (size == 1 || is_escaped || is_exact_[begin_] != 0 || is_priority || is_facility ||
-        is_cometbft || (size >= overflow_digits_min && follows_level())) {
+    const bool precedes_request = size == 3 && begin_ > time_end_ && begin_ < request_ &&
+                                  may_be_status();  // is_known_status() reads all three digits.
+    if (size == 1 || precedes_request || is_escaped || is_exact_[begin_] != 0 || is_priority ||
+        is_facility || is_cometbft || (size >= overflow_digits_min && follows_level())) {
       return guard_value();
     }
     if (before() == ':' && is_variable_mark(before(2))) guard(begin_, property::is_minute);
@@ -242,6 +254,8 @@ class variable_guards::planner {
   std::size_t brace_;           // No JSON begins before this offset.
   std::vector<char> is_exact_;  // Marks the names of fields, and the values of JSON levels.
   bool has_escapes_ = false;
+  std::size_t time_end_ = 0;  // This and `request_` are the result of find_request().
+  std::size_t request_ = 0;
   std::size_t tabs_end_ = 0;    // The offset after the last tab.
   std::size_t begin_ = 0;       // This and `end_` delimit the current variable.
   std::size_t end_ = 0;

@@ -120,7 +120,14 @@ result<> format_pattern::add_placeholder(std::string_view inside) {
     part.text = type;
   } else if (type.find('|') != type.npos) {
     part.type = part_kind::choice;
-    for (const std::string_view one : split(type, '|')) part.choices.emplace_back(one);
+    for (const std::string_view one : split(type, '|')) {
+      part.choices.emplace_back(one);
+      if (one.empty() || one[0] == ' ' || one[0] == '\n') {
+        part.first_bytes.set();
+      } else {
+        part.first_bytes.set(static_cast<unsigned char>(one[0]));
+      }
+    }
   } else if (name == "time") {
     return fail(errc::invalid, "write {time} without a layout, because oklog detects the layout");
   } else {
@@ -140,6 +147,7 @@ result<> format_pattern::add_placeholder(std::string_view inside) {
   if (name != "_") {
     part.capture = static_cast<int>(captures_.size());
     TRY(add_capture(name, std::move(unit)));
+    captures_.back().is_veto = type == "|";
   }
   parts_.push_back(std::move(part));
   return {};

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <array>
+#include <bitset>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -33,6 +34,7 @@ std::size_t timestamp_size(std::string_view text);
 struct pattern_capture {
   std::string name;
   std::string unit = {};  // This is appended to the value.
+  bool is_veto = false;   // If true, a match leaves the field absent. It is written {NAME:|}.
 };
 
 // The state of matching one text against any number of patterns.
@@ -75,6 +77,7 @@ struct layout_part {
   kind type = kind::literal;
   std::string text = {};  // The literal, or the example of a timestamp.
   std::vector<std::string> choices = {};
+  std::bitset<256> first_bytes = {};  // The bytes at which one of the choices may match.
   int capture = -1;
   std::string written = {};  // The part as its author wrote it.
 };

@@ -5,6 +5,7 @@
 
 #include "oklog/base/date_text.h"
 #include "oklog/base/text.h"
+#include "oklog/query/reading/earlier_rules.h"
 
 namespace oklog {
 namespace {
@@ -32,9 +33,23 @@ std::size_t time_of_day_size(std::string_view text) {
 // Returns the length of an ambiguous zone name such as " IST", which the date parser leaves alone.
 std::size_t zone_name_size(std::string_view text) {
   if (!text.starts_with(' ')) return 0;
+  // The time zone database has only these further names that do not end in T.
+  for (const std::string_view name : {" WIB", " WITA", " ChST", " MSD"}) {
+    if (text.starts_with(name) && added_formats::uses_version_7()) return name.size();
+  }
   std::size_t end = 1;
   while (end < text.size() && text[end] >= 'A' && text[end] <= 'Z') ++end;
   return end >= 4 && end <= 6 && text[end - 1] == 'T' ? end : 0;
+}
+
+// Returns the length of a month's or weekday's name in any language, such as "janv." or "12月".
+std::size_t date_name_size(std::string_view text) {
+  const std::size_t digits = digit_run(text, 0);
+  std::size_t end = digits;
+  while (end < text.size() && ((text[end] & 0x80) != 0 || (digits == 0 && is_letter(text[end]))))
+    ++end;
+  if (end == digits) return 0;
+  return text.substr(end).starts_with('.') ? end + 1 : end;
 }
 
 // Digits in the example stand for any digit, and letters stand for any letter.
@@ -42,7 +57,18 @@ bool resembles_example(std::string_view text, std::string_view example) {
   const auto alike = [](char a, char b) {
     return a == b || (is_digit(a) && is_digit(b)) || (is_letter(a) && is_letter(b));
   };
-  return std::ranges::equal(text.substr(0, example.size()), example, alike);
+  if (std::ranges::equal(text.substr(0, example.size()), example, alike)) return true;
+  // A word of three letters, such as "Jan", also stands for a longer or translated name.
+  while (!example.empty()) {
+    const bool is_name =
+        example.size() >= 3 && std::ranges::all_of(example.substr(0, 3), is_letter);
+    const std::size_t size =
+        is_name ? date_name_size(text) : (!text.empty() && alike(text[0], example[0]) ? 1 : 0);
+    if (size == 0) return false;
+    text.remove_prefix(size);
+    example.remove_prefix(is_name ? 3 : 1);
+  }
+  return added_formats::uses_version_7();
 }
 
 class layout_matcher {
@@ -89,6 +115,9 @@ class layout_matcher {
       case kind::time:
         return match_time(index, at);
       case kind::choice:
+        if (at < text_.size() && !part.first_bytes[static_cast<unsigned char>(text_[at])]) {
+          return false;
+        }
         for (const std::string& choice : part.choices) {
           if (accept(index, at, literal_end(choice, at))) return true;
         }
@@ -248,9 +277,12 @@ std::size_t timestamp_size(std::string_view text) {
   constexpr std::size_t timestamp_bytes_max = 64;
   text = text.substr(0, timestamp_bytes_max);
   date_text date;
-  if (read_any_date(text, date)) return date.size;
+  const auto reads = [&date](std::string_view from) {
+    return read_any_date(from, date) && (!date.is_localized || added_formats::uses_version_7());
+  };
+  if (reads(text)) return date.size;
   const std::size_t weekday = weekday_size(text);
-  if (weekday > 0 && read_any_date(text.substr(weekday), date)) return weekday + date.size;
+  if (weekday > 0 && reads(text.substr(weekday))) return weekday + date.size;
   return time_of_day_size(text);
 }
 

@@ -7,6 +7,8 @@
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
 #include "oklog/query/field_heads.h"
+#include "oklog/query/formats/format_set.h"
+#include "oklog/query/reading/earlier_rules.h"
 #include "query/formats/format_rules.h"
 
 namespace oklog {
@@ -63,8 +65,13 @@ std::optional<std::string_view> format_subject(const format_rules& rules, std::s
   return trim_left(head ? head->rest : text, " ");
 }
 
+// While an entry is being read, an empty value marks a field that must stay absent.
+bool is_settled(const format_entry& entry, std::string_view name) {
+  return std::ranges::find(entry.fields, name, &format_field::name) != entry.fields.end();
+}
+
 void add_format_field(format_entry& entry, std::string_view name, std::string_view value) {
-  if (!value.empty() && value != "-" && entry.find(name).empty()) {
+  if (!value.empty() && value != "-" && !is_settled(entry, name)) {
     entry.fields.push_back({name, value});
   }
 }
@@ -82,6 +89,7 @@ void add_captures(const format_rule& rule, const format_pattern& pattern,
     const pattern_capture& capture = pattern.captures()[i];
     const std::string_view name = capture.name;
     if (!wanted.empty() && name != wanted) continue;
+    if (capture.is_veto && !is_settled(entry, name)) entry.fields.push_back({name, {}});
     const std::string_view value = trim(state.value(i));
     if (value.empty()) continue;
     if (name == "time") {
@@ -118,7 +126,7 @@ bool read_entry_start(const format_rules& rules, pattern_match& state, std::stri
 
 bool can_add_field(const format_rule& rule, std::string_view wanted, const format_entry& entry) {
   const auto is_missing = [&](std::string_view name) {
-    return (wanted.empty() || name == wanted) && entry.find(name).empty();
+    return (wanted.empty() || name == wanted) && !is_settled(entry, name);
   };
   return (rule.level != line_level::none && is_missing("level")) ||
          std::ranges::any_of(rule.pattern.captures(), is_missing, &pattern_capture::name);
@@ -181,6 +189,11 @@ bool log_format::has_field(std::string_view name) const {
   return std::ranges::find(rules_->field_names, name) != rules_->field_names.end();
 }
 
+bool log_format::reserves_field(std::string_view name) const {
+  return (name == "client" || name == "user" || name == "result" || name == "upstream") &&
+         has_field(name) && is_builtin_format(rules_->name) && added_formats::uses_version_7();
+}
+
 bool log_format::is_hinted_by(std::string_view source) const {
   const std::string folded = fold_ascii(source);
   return std::ranges::any_of(
@@ -194,10 +207,13 @@ bool log_format::read(std::string_view text, format_entry& entry, std::string_vi
   entry.texts.clear();
   text = entry.texts.uncoloured(text);
   const std::string_view message = without_journal_fields(text);
-  const bool fits = add_entry_fields(*rules_, message, wanted, entry);
-  if (message.size() == text.size() || !entry.find(wanted).empty()) return fits;
-  // The program may have written those pairs itself.
-  return add_entry_fields(*rules_, text, wanted, entry) || fits;
+  bool fits = add_entry_fields(*rules_, message, wanted, entry);
+  if (message.size() < text.size() && !is_settled(entry, wanted)) {
+    // The program may have written those pairs itself.
+    fits = add_entry_fields(*rules_, text, wanted, entry) || fits;
+  }
+  std::erase_if(entry.fields, [](const format_field& field) { return field.value.empty(); });
+  return fits;
 }
 
 line_fit log_format::fit(std::string_view line) const {

@@ -159,7 +159,9 @@ void line_masker::add_plain(std::string_view text) {
   }
   const bool quotes = text.find('"') != text.npos;
   const auto request_of = old_rules_ ? web_server_line_of : access_line_of;
-  const auto request = quotes ? request_of(text) : std::nullopt;
+  // Version 7 of `field_rules` must not change the IDs of patterns.
+  const auto request =
+      quotes ? added_formats::without([&] { return request_of(text); }, 6) : std::nullopt;
   if (request && request->path.starts_with('/')) return add_request(*request);
   add_text(text);
   if (out_.full() && failure_.empty() && may_have_failure_pair(text)) {

@@ -13,11 +13,6 @@ constexpr std::size_t names_told_max = 32;
 
 }  // namespace
 
-bool has_valid_values(const block_values& values, std::string_view name, std::string_view head) {
-  if (is_valid_for(name, values.rules())) return true;
-  return name == "level" && has_valid_line_levels(values.rules()) && records_are_lines(head);
-}
-
 // The cached column is tried first, because it includes everything in the block's own column.
 void value_summaries::look_up(const block_ref& ref, std::string_view head) {
   values_.reset();
@@ -34,7 +29,7 @@ void value_summaries::look_up(const block_ref& ref, std::string_view head) {
     note_unreadable(ref, own.error());
   } else if (*own) {
     const auto is_valid = [&](const name_values& field) {
-      return has_valid_values(**own, field.name, head);
+      return is_valid_for(field.name, (*own)->rules());
     };
     if (std::ranges::all_of((*own)->names(), is_valid)) values_ = std::move(*own);
   }

@@ -13,9 +13,6 @@
 
 namespace oklog {
 
-// Returns true if the column in the verified header frame `head` is still valid for this field.
-bool has_valid_values(const block_values& values, std::string_view name, std::string_view head);
-
 // This class is not thread-safe, and its results are valid until the next call. `head` is the
 // block's header frame, which the caller has already verified.
 class value_summaries {

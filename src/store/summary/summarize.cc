@@ -44,7 +44,7 @@ class block_census {
     store_levels(block, levels, only_levels_ && complete_);
   }
 
-  // REQUIRES: `in_.block` is open and was encoded with version 5 of the field rules or later.
+  // REQUIRES: `in_.block` is open and was encoded with the current field rules.
   result<> add_columns() {
     for (const columns::column_info& column : in_.block.columns()) note_column(column);
     for (counted_name& one : names_) {
@@ -254,7 +254,7 @@ result<block_summary> summarize(encoded_block& block, const batch& records, shor
   if (block.header.columnar) {
     TRY(readers.block.open(std::string_view(block.bytes).substr(block.header.header_frame_bytes)));
   }
-  if (block.header.columnar && has_valid_line_levels(readers.block.rules())) {
+  if (block.header.columnar && is_valid_for("level", readers.block.rules())) {
     TRY(census.add_columns());
   } else {
     census.add_text(block, records, !disabled.has(shortcut::template_fields));

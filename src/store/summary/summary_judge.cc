@@ -12,8 +12,9 @@ namespace {
 summary_page_ptr find_summary_page(const file_summaries* summaries, std::string_view name) {
   if (summaries == nullptr) return nullptr;
   const bool is_valid = is_valid_for(name, summaries->rules());
-  if (!is_valid && (name != "level" || !has_valid_line_levels(summaries->rules()))) return nullptr;
-  const auto page = is_valid ? summaries->find(name) : summaries->find_line_levels();
+  if (!is_valid && (name != "level" || !has_valid_stated_levels(summaries->rules())))
+    return nullptr;
+  const auto page = is_valid ? summaries->find(name) : summaries->find_stated_levels();
   return page ? *page : nullptr;
 }
 

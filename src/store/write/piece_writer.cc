@@ -115,7 +115,7 @@ bool piece_writer::keeps_form(const decoded_block& block,
     // Blocks with older field rules are encoded again, which gives them current levels.
     const std::uint32_t rules = block.details.rules;
     return rules == columns::template_rules ? maker_->allows_templates()
-                                            : has_valid_line_levels(rules);
+                                            : is_valid_for("level", rules);
   }
   if (sorter_ && !block.records.lengths().empty()) return header.packed_ids;  // L4
   return maker_ == nullptr || !source || !maker_->wants(block.records, *source);

@@ -86,6 +86,9 @@ class log_format {
   // format can set the level.
   std::span<const std::string> field_names() const;
   bool has_field(std::string_view name) const;
+  // Returns true if only the format may give this field to an entry that fits. The general rules
+  // would also find a pair such as `user=root` in text that a visitor chose.
+  bool reserves_field(std::string_view name) const;
 
   // Reads a stored entry, which may have several lines but no final line feed. Returns false, and
   // leaves `entry` empty, if the text does not fit. If `wanted` is the name of a field, other

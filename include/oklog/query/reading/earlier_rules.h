@@ -4,9 +4,10 @@
 //
 // oklog 0.4.0 used version 3. Version 4 (oklog 0.5.0) only adds formats, and version 5 corrects the
 // fields `level` and `client`. Version 6 adds `url_path`, and reads the later lines of an entry for
-// its level and pattern. Their parsers check enabled(), corrected() or reads_entries() first, and
-// call note_match() if an earlier version may give another result. The version is thread-local,
-// because conditions and searches use field readers to which their callers cannot pass an option.
+// its level and pattern. Version 7 corrects unusual access logs, and changes how log formats match.
+// Their parsers check a function such as corrected() first, and call note_match() if an earlier
+// version may give another result. The version is thread-local, because conditions and searches use
+// field readers to which their callers cannot pass an option.
 #pragma once
 
 #include <cstdint>
@@ -23,6 +24,12 @@ class added_formats {
   static bool infers_services() { return version_ >= inferred_service_rules; }
   static bool reads_entries() { return version_ >= 6; }
   static void note_match() { matched_ = true; }
+  // Call this on finding text that version 7 reads differently. Returns true, and notes the match,
+  // unless an earlier version applies.
+  static bool uses_version_7() {
+    matched_ = matched_ || version_ >= 7;
+    return version_ >= 7;
+  }
 
   // Returns the result of read() under an earlier version. `read` must not suspend or throw.
   template <class Read>
@@ -49,7 +56,7 @@ class added_formats {
   static inline thread_local bool matched_ = false;
 };
 
-static_assert(field_rules == 6, "decide how rules that were previewed with version 6 read lines");
+static_assert(field_rules == 7, "decide how rules that were previewed with version 7 read lines");
 
 // Evaluates a condition that deletes lines. If the user previewed its effect under an older version
 // of `field_rules`, a line must match under both the current rules and that version.

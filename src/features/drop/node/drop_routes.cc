@@ -221,6 +221,7 @@ env::awaitable<result<wall_time>> drop_handlers::write(const http::request& by, 
           std::max(oldest_rules_for(selects), oldest_rules_for(field_name(what->by).name()));
       if (may_be_inferred_service(field_name(what->by)))
         what->reading = std::max(what->reading, inferred_service_rules);
+      if (!what->formats.empty()) what->reading = field_rules;
     }
     rule = drop::with_terms(std::move(rule), *what, std::move(author), now_ms);
   } else if (rule.current() != nullptr) {

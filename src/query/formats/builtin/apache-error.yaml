@@ -3,20 +3,18 @@ description: The error log of the Apache HTTP Server
 service: apache2
 hints: [apache, httpd]
 entries:
-  - '[{time:Sat Jan}] [{module}:{level}] [pid {pid:number}{_}] [client {client}:{_:number}] {message}'
+  - '[{time:Sat Jan}] [{module}:{level}] [pid {pid:number}{_}] [client {_:word}] {message}'
   - '[{time:Sat Jan}] [{module}:{level}] [pid {pid:number}{_}] {message}'
   # Apache 2.2 writes neither the module nor the port.
   - '[{time:Sat Jan}] [{level}] [client {client}] {message}'
   - layout: '[{time:Sat Jan}] [{level}] {message}'
     common: true
+# A message may quote a visitor's text, so these patterns match only at its start.
 fields:
-  - '[client {client}:{_:number}]'
-  - 'attempt to connect to Unix domain socket {upstream} ('
-  - 'attempt to connect to {upstream} ('
-  - 'status line from remote server {upstream},'
-  - 'status line from remote server {upstream}'
-  - 'AH01617: user {user}: authentication failure'
-  - 'AH01618: user {user} not found'
+  - regex: '\A(?:\[[^\]\n]*\] |\w+\.c\(\d+\): |\((?:OS )?-?\w+\)[^:\n]*: +)+?\[client (?P<client>[^\] ]*?[^:\] ])(?::\d+)?\]'
+  - regex: '\A(?:\[[^\]\n]*\] |\w+\.c\(\d+\): |\((?:OS )?-?\w+\)[^:\n]*: +)+(?:\w+: ){0,3}attempt to connect to (?:Unix domain socket )?(?P<upstream>\S+) \('
+  - regex: '\A(?:\[[^\]\n]*\] |\w+\.c\(\d+\): |\((?:OS )?-?\w+\)[^:\n]*: +)+(?:\w+: )?error reading status line from remote server (?P<upstream>[^,\s]+)'
+  - regex: '\A(?:\[[^\]\n]*\] |\w+\.c\(\d+\): |\((?:OS )?-?\w+\)[^:\n]*: +)+AH0161[78]: user (?P<user>[^:\n]*?)(?:: authentication failure| not found(?::|\s*$))'
   - ', referer: {referer:word}'
 levels: {trace1: trace, trace2: trace, trace3: trace, trace4: trace, trace5: trace, trace6: trace, trace7: trace, trace8: trace}
 samples:

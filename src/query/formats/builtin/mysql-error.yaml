@@ -11,10 +11,11 @@ entries:
   - '{time:270102 } [{level:Note|Warning|ERROR}] {message}'
   - layout: '{time} {_:UTC |}- mysqld got signal {signal:number} ;'
     level: fatal
+# A client chooses the names of its user and database, which may imitate the text around them.
 fields:
-  - "Access denied for user '{user}'@'{client}'"
-  - "to database '{database}'"
-  - "to db: '{database}' user: '{user}' host: '{client}'"
+  - regex: '\A[^\[\n]*(?:\[[^\]\n]*\] )+Access denied for user ''(?P<user>.*)''@''(?P<client>[^''\s]*)'' \(using password: \w+\)[^''\n]*$'
+  - regex: '\A[^\[\n]*(?:\[[^\]\n]*\] )+Access denied for user ''(?P<user>[^''\n]*)''@''(?P<client>[^''\s]*)''(?: to database ''(?P<database>[^''\n]*)'')?[^''\n]*$'
+  - regex: '\A[^\[\n]*(?:\[[^\]\n]*\] )+Aborted connection \d+ to db: ''(?P<database>.*?)'' user: ''(?P<user>.*)'' host: ''(?P<client>[^''\s]*)'''
 levels: {System: info}
 samples:
   - text: "2027-01-02 12:46:28 14 [Warning] Access denied for user 'crm'@'10.0.0.5' (using password: YES)"

@@ -12,7 +12,7 @@ continuations:
   - '# {_:Thread_id|Query_time}: {_}'
 fields:
   - '# User@Host: {user}[{_}] @{_}[{client:text}]'
-  - '# User@Host: {_}] @ {client} []'
+  - regex: '\A(?:# Time: .*\n)?# User@Host: .*\] @ (?P<client>\S+) \[\]'
   - 'Schema: {database:word}  '
   - "\nuse `{database}`;"
   - "\nuse {database:word};"

@@ -3,17 +3,21 @@ description: The error log of nginx
 service: nginx
 hints: [nginx, openresty]
 entries:
-  - '{time:2027/01/02} [{_:level}] {pid:number}#{_:number}: *{connection:number} {message:lines}, client: {client}, {_}'
+  - '{time:2027/01/02} [{_:level}] {pid:number}#{_:number}: *{connection:number} {message:lines}, client: {_:word}, {_}'
   - '{time:2027/01/02} [{_:level}] {pid:number}#{_:number}: *{connection:number} {message}'
   - '{time:2027/01/02} [{_:level}] {pid:number}#{_:number}: {message}'
 fields:
-  - ', server: {server},'
+  # A URL, a user name or a header may imitate nginx's own text, which makes the line ambiguous.
+  - ', client: {_:word}, server: {_:lines}, client: {_:word}, server: {client:|}{upstream:|}{user:|}{server:|}{method:|}{path:|}{url_path:|}{protocol:|}'
+  - ' while reading client request line, client: {upstream:|}'
+  - ', client: {client}, server: {server:word},'
+  - ', client: {client}, server: '
+  - regex: ', client: \S+, server: \S*(?: request: "\S+ \S+ HTTP/[\d.]+",(?: subrequest: "\S*",)?)? upstream: "(?P<upstream>[^"\n]*)"'
+  - regex: '\A[^*\n]*\*\d+ user "(?P<user>.*)"(?:: password mismatch| was not found in ".*"), client: \S+, server: '
   - ', request: "{method:word} {path:word} {protocol:word}"'
   - ', request: "{_:word} {url_path:word}?'
   - ', request: "{_:word} {url_path:word} '
-  - ', upstream: "{upstream}"'
   - ', referrer: "{referer}"'
-  - ' user "{user}"'
 samples:
   - text: '2027/01/02 12:44:18 [error] 102#102: *7 connect() failed (111: Connection refused) while connecting to upstream, client: 192.0.2.30, server: shop.example.com, request: "GET /pay?order=1000 HTTP/1.1", upstream: "http://10.0.0.7:8090/pay?order=1000", host: "shop.example.com"'
     expect: {client: 192.0.2.30, upstream: '10.0.0.7:8090', url_path: /pay, server: shop.example.com}

@@ -10,7 +10,7 @@ entries:
 fields:
   - layout: '# {_:Redis|valkey} {_:word} crashed by signal: {signal:number}'
     level: fatal
-  - 'Accepted {client}:{_:number}'
+  - regex: '\A\S+ (?:\w\S* )+- Accepted (?P<client>\S+):\d+\b[^:\n]*$'
 samples:
   - text: '52:M 02 Jan 2027 12:43:05.900 * Ready to accept connections'
     expect: {role: M, message: Ready to accept connections}

@@ -3,31 +3,37 @@ description: The messages of OpenSSH's server and of sudo, from the journal or f
 hints: [ssh, sudo, auth.log, /secure]
 programs: [sshd, sshd-session, sshd-auth, sudo]
 multiline: false
-# A client chooses its user name, so each pattern takes the address that is last in the line.
+# A client chooses its user name, so each pattern takes the address that is last in the line. If the
+# client's text may also follow the address, a line with two addresses has no client or user.
 entries:
   - '{result:Failed|Postponed} {auth_method:word} for invalid user from {client} port {_:number} ssh2'
+  - '{result:Accepted|Failed|Postponed|Partial} {auth_method:publickey|hostbased} for {_} port {_:number} ssh2: {_} port {_:number} ssh2{_}'
   - '{result:Accepted|Failed|Postponed|Partial} {auth_method:word} for {_:invalid user |}{user} from {client} port {_:number} ssh2{_: [preauth]|}'
+  - '{result:Accepted|Failed|Postponed|Partial} {auth_method:word} for {_} port {_:number} ssh2: {_} port {_:number} ssh2: {_}'
   - '{result:Accepted|Failed|Postponed|Partial} {auth_method:word} for {_:invalid user |}{user} from {client} port {_:number} ssh2: {_}'
   - 'message repeated {repeated:number} times: [ {result:Accepted|Failed} {auth_method:word} for {_:invalid user |}{user} from {client} port {_:number} ssh2]'
   - 'Invalid user from {client} port {_:number}'
   - 'Invalid user {user} from {client} port {_:number}'
   - 'error: maximum authentication attempts exceeded for {_:invalid user |}{user} from {client} port {_:number} ssh2 [preauth]'
   - '{_:Connection closed by|Connection reset by|Disconnected from} {_:authenticating |invalid |}user {user} {client} port {_:number}{_: [preauth]|}'
+  - '{_:Connection closed by|Connection reset by|Disconnected from} invalid user {client} port {_:number}{_: [preauth]|}'
+  - 'Disconnecting {_:authenticating|invalid} user {_} port {_:number}: {_} port {_:number}: {_}'
+  - 'Disconnecting invalid user {client} port {_:number}: {_}'
   - 'Disconnecting {_:authenticating|invalid} user {user} {client} port {_:number}: {_}'
   - layout: '{_:Connection closed by|Connection reset by|Connection from|Disconnected from|Received disconnect from|Unable to negotiate with|banner exchange: Connection from} {client} port {_:number}{_}'
     common: true
   - layout: 'User {user} from {client} not allowed because {_}'
     common: true
+  - 'pam_unix({_:sshd|sudo|sudo-i}:auth): authentication failure; {_} rhost={client:text} user={user}'
+  - 'pam_unix({_:sshd|sudo|sudo-i}:auth): authentication failure; {_} rhost={client}'
   - 'pam_unix({_:sshd|sudo|sudo-i}:auth): authentication failure; {_}'
   - 'pam_unix({_:sshd|sudo|sudo-i}:session): session {_:opened|closed} for user {user:word}({_}'
   - 'pam_unix({_:sshd|sudo|sudo-i}:session): session {_:opened|closed} for user {user:word} {_}'
-  - '{user:word} : {reason:user NOT in sudoers|command not allowed|1 incorrect password attempt|2 incorrect password attempts|3 incorrect password attempts} ; {_}PWD={_} ; USER={target_user:word} ; {_}COMMAND={command}'
-  - '{user:word} : {_}PWD={_} ; USER={target_user:word} ; {_}COMMAND={command}'
+  - '{user:word} : {_:HOST|TTY|CHROOT|PWD}={_} ; USER={target_user:word} ; {_}COMMAND={command}'
+  # Any text before sudo's first key is the reason why it refused the command.
+  - '{user:word} : {reason} ; {_:HOST|TTY|CHROOT|PWD}={_} ; USER={target_user:word} ; {_}COMMAND={command}'
   - layout: 'Server listening on {_:word} port {_:number}.'
     common: true
-fields:
-  - ' rhost={client}'
-  - ' user={user:word}'
 samples:
   - text: '2027-01-02T12:46:32.101118+01:00 web1 sshd[1081]: Failed password for root from 192.0.2.66 port 40723 ssh2'
     expect: {result: Failed, auth_method: password, user: root, client: 192.0.2.66}

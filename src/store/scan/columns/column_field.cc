@@ -6,6 +6,7 @@
 #include "oklog/base/assert.h"
 #include "oklog/base/bytes.h"
 #include "oklog/base/text.h"
+#include "store/scan/series/block_levels.h"
 
 namespace oklog {
 namespace {
@@ -57,8 +58,8 @@ result<std::vector<std::uint32_t>> wrapper_columns(columns::reader& block) {
 result<> column_field::read(columns::reader& block, const field_name& name) {
   begin(block, name);
   if (name.name() == url_path_field) return add_url_paths(name);
-  const bool is_valid = name.is_level() ? has_valid_line_levels(block.rules())
-                                        : is_valid_for(name.name(), block.rules());
+  TRY_LET(const bool is_valid,
+          name.is_level() ? has_valid_levels(block) : is_valid_for(name.name(), block.rules()));
   if (!is_valid) return add_from_text(name);
   if (name.is_level()) {
     TRY_LET(const bool settled, add_levels());

@@ -93,7 +93,7 @@ class check_statistics final : public access_path {
     std::uint32_t failing = 0;
     for (std::size_t i = 0; i < count; ++i) {
       if ((asked >> i & 1) == 0 || may_hold(*condition(i), **values)) continue;
-      if (has_valid_values(**values, condition(i)->name().name(), head)) failing |= 1U << i;
+      if (is_valid_for(condition(i)->name().name(), (*values)->rules())) failing |= 1U << i;
     }
     return failing;
   }

@@ -32,8 +32,29 @@ void read_half_bytes(std::string_view packed, std::vector<line_level>& out) {
 
 }  // namespace
 
+result<bool> has_valid_levels(columns::reader& block) {
+  if (is_valid_for("level", block.rules())) return true;
+  if (!has_valid_stated_levels(block.rules())) return false;
+  TRY_LET(const auto wrappers, block.optional_bytes(columns::wrappers_stream));
+  bool may_have_requests = wrappers.has_value();
+  bool has_errors = false;
+  for (std::uint32_t i = 0; i < block.columns().size(); ++i) {
+    const columns::column_info& column = block.columns()[i];
+    may_have_requests = may_have_requests || column.kind == columns::value_kind::line ||
+                        (column.kind == columns::value_kind::head && column.name == "status");
+    if (column.kind != columns::value_kind::level || !has_dictionary(column.type)) continue;
+    TRY_LET(const auto entries, block.dictionary(i));
+    for (const columns::dictionary_entry& entry : entries) {
+      if (level_of_word(entry.text) == line_level::none) return false;
+      has_errors = has_errors || level_of_word(entry.text) == line_level::error;
+    }
+  }
+  return !has_errors || !may_have_requests;
+}
+
 result<> read_levels(columns::reader& block, std::vector<line_level>& out) {
-  if (!has_valid_line_levels(block.rules())) {
+  TRY_LET(const bool is_valid, has_valid_levels(block));
+  if (!is_valid) {
     std::string text;
     TRY(block.text(text));
     field_reader reader;
@@ -73,14 +94,17 @@ result<std::optional<bool>> read_stored_levels(std::string_view head, std::uint3
   const std::uint64_t rules = in.take_varint();
   if (rules >> 1 > field_rules) return std::optional<bool>();
   const auto version = static_cast<std::uint32_t>(rules >> 1);
-  if (!has_valid_line_levels(version)) return std::optional<bool>();
+  if (!has_valid_stated_levels(version)) return std::optional<bool>();
   const std::size_t bytes = (std::size_t{records} + 1) / 2;
   TRY_LET(const std::string packed, unpack(in.take(in.left()), bytes));
   read_half_bytes(packed, out);
   if (packed.size() != bytes || std::ranges::max(out) > line_level::fatal)
     return fail(errc::corruption, "the block's log levels do not match its lines");
-  const bool may_be_outdated = !is_valid_for("level", version) && !records_are_lines(head);
-  if (may_be_outdated && std::ranges::count(std::span(out).first(records), line_level::none) > 0) {
+  const auto may_be_outdated = [](line_level level) {
+    return level == line_level::none || level == line_level::error;
+  };
+  if (!is_valid_for("level", version) &&
+      std::ranges::any_of(std::span(out).first(records), may_be_outdated)) {
     return std::optional<bool>();
   }
   return std::optional((rules & 1) != 0);
