@@ -107,6 +107,28 @@ void add_captures(const format_rule& rule, const format_pattern& pattern,
   }
 }
 
+// Returns the offset of the message in the text that the pattern has just matched, or npos.
+std::size_t message_offset(const format_pattern& pattern, const pattern_match& state) {
+  const auto& captures = pattern.captures();
+  const auto message = std::ranges::find(captures, "message", &pattern_capture::name);
+  if (message == captures.end()) return std::string_view::npos;
+  const char* const begin = state.spans[static_cast<std::size_t>(message - captures.begin())].begin;
+  return begin == nullptr ? std::string_view::npos
+                          : static_cast<std::size_t>(begin - state.text.data());
+}
+
+// Returns true if the line matches a continuation, unless it does so only because the message of an
+// entry quotes text such as PostgreSQL's "DETAIL:  ".
+bool is_continuation(const format_rules& rules, pattern_match& state) {
+  const auto matches = [&](const format_rule& rule) { return rule.pattern.match(state); };
+  const auto continuation = std::ranges::find_if(rules.continuations, matches);
+  if (continuation == rules.continuations.end()) return false;
+  const std::size_t offset = message_offset(continuation->pattern, state);
+  if (offset == std::string_view::npos || !is_builtin_format(rules.name)) return true;
+  const auto entry = std::ranges::find_if(rules.entries, matches);
+  return entry == rules.entries.end() || message_offset(entry->pattern, state) >= offset;
+}
+
 // Matches the start of an entry, or else a line that was stored apart from the rest of its entry.
 bool read_entry_start(const format_rules& rules, pattern_match& state, std::string_view wanted,
                       format_entry& entry) {
@@ -225,10 +247,7 @@ line_fit log_format::fit(std::string_view line) const {
   const std::optional<std::string_view> subject = format_subject(*rules_, line);
   if (!subject) return {};
   pattern_match state(*subject, rules_->levels);
-  const auto matches = [&](const format_rule& rule) { return rule.pattern.match(state); };
-  if (std::ranges::any_of(rules_->continuations, matches)) {
-    return {.fits = line_fit::role::continues_entry};
-  }
+  if (is_continuation(*rules_, state)) return {.fits = line_fit::role::continues_entry};
   for (const format_rule& rule : rules_->entries) {
     const format_pattern& pattern = rule.first_line ? *rule.first_line : rule.pattern;
     if (!pattern.match(state)) continue;

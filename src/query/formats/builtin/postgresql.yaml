@@ -27,8 +27,8 @@ continuations:
   - '{time:2027-01-02} [{pid:number}] {user:word}@{database:word} {_:DETAIL|HINT|QUERY|CONTEXT|LOCATION|STATEMENT}:  {message}'
   - '{time:2027-01-02}:{_}:[{pid:number}]:{_:DETAIL|HINT|QUERY|CONTEXT|LOCATION|STATEMENT}:  {message}'
   - '{time:2027-01-02}-{_:word}-{_:DETAIL|HINT|QUERY|CONTEXT|LOCATION|STATEMENT}:  {message}'
-  - '{time:2027-01-02} {_:DETAIL|HINT|QUERY|CONTEXT|LOCATION|STATEMENT|BACKTRACE|DETALLE|DÉTAIL|DETTAGLI|詳細|დეტალები|상세정보|ПОДРОБНОСТИ|DETALJ|ВІДОМОСТІ|详情|詳情|TIPP|ASTUCE |SUGGERIMENTO|ヒント|მინიშნება|힌트|ПОДСКАЗКА|TIPS|УКАЗІВКА|提示|ANFRAGE|CONSULTA|REQUÊTE |問い合わせ|მოთხოვნა|쿼리|ЗАПРОС|FRÅGA|ЗАПИТ|查询|查詢|ZUSAMMENHANG|CONTEXTO|CONTEXTE |CONTESTO|文脈|კონტექსტი|내용|КОНТЕКСТ|KONTEXT|上下文|ANWEISUNG|SENTENCIA|INSTRUCTION |ISTRUZIONE|文|ოპერატორი|명령 구문|ОПЕРАТОР|SATS|ІНСТРУКЦІЯ|语句|陳述式}:  {message}'
-  - '{time:2027-01-02} {_} {_:DETAIL|HINT|QUERY|CONTEXT|LOCATION|STATEMENT|BACKTRACE|DETALLE|DÉTAIL|DETTAGLI|詳細|დეტალები|상세정보|ПОДРОБНОСТИ|DETALJ|ВІДОМОСТІ|详情|詳情|TIPP|ASTUCE |SUGGERIMENTO|ヒント|მინიშნება|힌트|ПОДСКАЗКА|TIPS|УКАЗІВКА|提示|ANFRAGE|CONSULTA|REQUÊTE |問い合わせ|მოთხოვნა|쿼리|ЗАПРОС|FRÅGA|ЗАПИТ|查询|查詢|ZUSAMMENHANG|CONTEXTO|CONTEXTE |CONTESTO|文脈|კონტექსტი|내용|КОНТЕКСТ|KONTEXT|上下文|ANWEISUNG|SENTENCIA|INSTRUCTION |ISTRUZIONE|文|ოპერატორი|명령 구문|ОПЕРАТОР|SATS|ІНСТРУКЦІЯ|语句|陳述式}:  {message}'
+  - '{time:2027-01-02} {_:DETAIL|HINT|QUERY|CONTEXT|LOCATION|STATEMENT|BACKTRACE|DETALLE|DETALHE|DICA|COMANDO|DÉTAIL|DETTAGLI|詳細|დეტალები|상세정보|ПОДРОБНОСТИ|DETALJ|ВІДОМОСТІ|详情|詳情|TIPP|ASTUCE |SUGGERIMENTO|ヒント|მინიშნება|힌트|ПОДСКАЗКА|TIPS|УКАЗІВКА|提示|ANFRAGE|CONSULTA|REQUÊTE |問い合わせ|მოთხოვნა|쿼리|ЗАПРОС|FRÅGA|ЗАПИТ|查询|查詢|ZUSAMMENHANG|CONTEXTO|CONTEXTE |CONTESTO|文脈|კონტექსტი|내용|КОНТЕКСТ|KONTEXT|上下文|ANWEISUNG|SENTENCIA|INSTRUCTION |ISTRUZIONE|文|ოპერატორი|명령 구문|ОПЕРАТОР|SATS|ІНСТРУКЦІЯ|语句|陳述式}:  {message}'
+  - '{time:2027-01-02} {_} {_:DETAIL|HINT|QUERY|CONTEXT|LOCATION|STATEMENT|BACKTRACE|DETALLE|DETALHE|DICA|COMANDO|DÉTAIL|DETTAGLI|詳細|დეტალები|상세정보|ПОДРОБНОСТИ|DETALJ|ВІДОМОСТІ|详情|詳情|TIPP|ASTUCE |SUGGERIMENTO|ヒント|მინიშნება|힌트|ПОДСКАЗКА|TIPS|УКАЗІВКА|提示|ANFRAGE|CONSULTA|REQUÊTE |問い合わせ|მოთხოვნა|쿼리|ЗАПРОС|FRÅGA|ЗАПИТ|查询|查詢|ZUSAMMENHANG|CONTEXTO|CONTEXTE |CONTESTO|文脈|კონტექსტი|내용|КОНТЕКСТ|KONTEXT|上下文|ANWEISUNG|SENTENCIA|INSTRUCTION |ISTRUZIONE|文|ოპერატორი|명령 구문|ОПЕРАТОР|SATS|ІНСТРУКЦІЯ|语句|陳述式}:  {message}'
   - '< {time:2027-01-02} >{_: |}{_:DETAIL|HINT|QUERY|CONTEXT|LOCATION|STATEMENT}:  {message}'
 fields:
   - 'LOG:  {_:00000: |}duration: {duration:ms} ms'
@@ -36,6 +36,7 @@ fields:
   - 'LOG:  {_:00000: |}{_:statement|execute}{_}: {statement:lines}'
   - 'STATEMENT:  {statement:lines}'
   - 'ANWEISUNG:  {statement:lines}'
+  - 'COMANDO:  {statement:lines}'
   - 'SENTENCIA:  {statement:lines}'
   - 'INSTRUCTION :  {statement:lines}'
   - 'ISTRUZIONE:  {statement:lines}'
@@ -47,10 +48,10 @@ fields:
   - 'ІНСТРУКЦІЯ:  {statement:lines}'
   - '语句:  {statement:lines}'
   - '陳述式:  {statement:lines}'
-  - ':  {_:00000: |}{_:Dauer: |duración: |durée : |durata: |期間: |ხანგრძლივობა: |실행시간: |продолжительность: |varaktighet |тривалість: |耗时: |持續時間: |varaktighet: |수행시간: }{duration:ms} {_:ms|ミリ秒|მწმ|мс|毫秒}'
-  - ':  {_:00000: |}{_:Dauer: |duración: |durée : |durata: |期間: |ხანგრძლივობა: |실행시간: |продолжительность: |varaktighet |тривалість: |耗时: |持續時間: |varaktighet: |수행시간: }{_:number} {_:ms|ミリ秒|მწმ|мс|毫秒}{_:,| }{_}: {statement:lines}'
-  - ':  {_:00000: |}{_:Anweisung|sentencia|instruction |istruzione|文|ოპერატორი|명령 구문|оператор|sats|语句|陳述式}: {statement:lines}'
-  - ':  {_:00000: |}{_:Ausführen|ejecutar|exécute|esecuzione di|実行|გაშვება|쿼리실행|выполнение|kör|виконувати|执行|執行} {_}: {statement:lines}'
+  - ':  {_:00000: |}{_:Dauer: |duración: |duração: |durée : |durata: |期間: |ხანგრძლივობა: |실행시간: |продолжительность: |varaktighet |тривалість: |耗时: |持續時間: |varaktighet: |수행시간: }{duration:ms} {_:ms|ミリ秒|მწმ|мс|毫秒}'
+  - ':  {_:00000: |}{_:Dauer: |duración: |duração: |durée : |durata: |期間: |ხანგრძლივობა: |실행시간: |продолжительность: |varaktighet |тривалість: |耗时: |持續時間: |varaktighet: |수행시간: }{_:number} {_:ms|ミリ秒|მწმ|мс|毫秒}{_:,| }{_}: {statement:lines}'
+  - ':  {_:00000: |}{_:Anweisung|sentencia|comando|instruction |istruzione|文|ოპერატორი|명령 구문|оператор|sats|语句|陳述式}: {statement:lines}'
+  - ':  {_:00000: |}{_:Ausführen|ejecutar|executar|exécute|esecuzione di|実行|გაშვება|쿼리실행|выполнение|kör|виконувати|执行|執行} {_}: {statement:lines}'
   # A client chooses the names of its application and database, which may imitate other keys.
   - ',client={_},client={_:word} {_:level}:  {client:|}'
   - 'user={_},user={_} {_:level}:  {user:|}'
@@ -66,6 +67,7 @@ fields:
 # These words are from PostgreSQL's own message catalogues.
 levels: {
   WARNUNG: warn, HINWEIS: info, FEHLER: error, PANIK: fatal,
+  DEPURAÇÃO: debug, AVISO: warn, NOTA: info, ERRO: error, PÂNICO: fatal,
   ATTENTION: warn, ERREUR: error,
   ATTENZIONE: warn, NOTIFICA: info, ERRORE: error, FATALE: fatal, PANICO: fatal,
   გამართვა: debug, ჟურნალი: info, ინფორმაცია: info, გაფრთხილება: warn, შეცდომა: error, ფატალური: fatal, პანიკა: fatal,
