@@ -6,7 +6,7 @@
 #include "oklog/base/assert.h"
 #include "oklog/base/bytes.h"
 #include "oklog/base/text.h"
-#include "store/scan/series/block_levels.h"
+#include "store/scan/columns/valid_columns.h"
 
 namespace oklog {
 namespace {
@@ -58,8 +58,7 @@ result<std::vector<std::uint32_t>> wrapper_columns(columns::reader& block) {
 result<> column_field::read(columns::reader& block, const field_name& name) {
   begin(block, name);
   if (name.name() == url_path_field) return add_url_paths(name);
-  TRY_LET(const bool is_valid,
-          name.is_level() ? has_valid_levels(block) : is_valid_for(name.name(), block.rules()));
+  TRY_LET(const bool is_valid, has_valid_columns(block, name.name()));
   if (!is_valid) return add_from_text(name);
   if (name.is_level()) {
     TRY_LET(const bool settled, add_levels());
@@ -127,7 +126,8 @@ result<> column_field::add_from_text(const field_name& name) {
 
 // Only positional paths are read from columns, because a key named `path` also needs a `method`.
 result<> column_field::add_url_paths(const field_name& name) {
-  if (!named_.empty() || !is_valid_for("path", block_->rules())) return add_from_text(name);
+  TRY_LET(const bool is_valid, has_valid_columns(*block_, "path"));
+  if (!named_.empty() || !is_valid) return add_from_text(name);
   find_columns("path");
   for (const std::uint32_t column : named_) {
     if (block_->columns()[column].kind != value_kind::head) return add_from_text(name);

@@ -8,6 +8,7 @@
 #include "oklog/query/line_templates.h"
 #include "oklog/segment/block_values.h"
 #include "oklog/segment/packing.h"
+#include "store/scan/columns/valid_columns.h"
 
 namespace oklog {
 namespace {
@@ -32,28 +33,8 @@ void read_half_bytes(std::string_view packed, std::vector<line_level>& out) {
 
 }  // namespace
 
-result<bool> has_valid_levels(columns::reader& block) {
-  if (is_valid_for("level", block.rules())) return true;
-  if (!has_valid_stated_levels(block.rules())) return false;
-  TRY_LET(const auto wrappers, block.optional_bytes(columns::wrappers_stream));
-  bool may_have_requests = wrappers.has_value();
-  bool has_errors = false;
-  for (std::uint32_t i = 0; i < block.columns().size(); ++i) {
-    const columns::column_info& column = block.columns()[i];
-    may_have_requests = may_have_requests || column.kind == columns::value_kind::line ||
-                        (column.kind == columns::value_kind::head && column.name == "status");
-    if (column.kind != columns::value_kind::level || !has_dictionary(column.type)) continue;
-    TRY_LET(const auto entries, block.dictionary(i));
-    for (const columns::dictionary_entry& entry : entries) {
-      if (level_of_word(entry.text) == line_level::none) return false;
-      has_errors = has_errors || level_of_word(entry.text) == line_level::error;
-    }
-  }
-  return !has_errors || !may_have_requests;
-}
-
 result<> read_levels(columns::reader& block, std::vector<line_level>& out) {
-  TRY_LET(const bool is_valid, has_valid_levels(block));
+  TRY_LET(const bool is_valid, has_valid_columns(block, "level"));
   if (!is_valid) {
     std::string text;
     TRY(block.text(text));

@@ -16,8 +16,6 @@
 
 namespace oklog {
 
-// Returns true if the block's column of levels follows the current rules.
-result<bool> has_valid_levels(columns::reader& block);
 // Parses the text if the block's levels are outdated. Fails if the block is unreadable.
 result<> read_levels(columns::reader& block, std::vector<line_level>& out);
 
