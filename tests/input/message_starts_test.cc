@@ -190,6 +190,12 @@ TEST_CASE("K73: a slow statement is one entry, even in MySQL's error log", "[inp
   }
 }
 
+TEST_CASE("K73: a slow statement is not a note of a Python exception", "[input]") {
+  check_entries_stay_apart(
+      "", {"10:15:01 ERROR no\nTraceback (most recent call last):\n  File \"a.py\"\nKeyError: 7",
+           "# Time: 270102 13:10:02", "# User@Host: app[app] @ localhost []"});
+}
+
 TEST_CASE("K73: a trace stays with a harmless message if the logger wrote both", "[input]") {
   const std::string julog_info = "Jan 02, 2027 7:01:22 AM com.shop.Gate run\nINFO: ignored";
   const std::string logback_info = "12:00:00.123 [main] INFO com.shop.Gate -- ignored";

@@ -137,6 +137,7 @@ bool begins_other_message(std::string_view line, header usual) {
 bool is_logger_line(std::string_view line) {
   if (line.empty() || line[0] == ' ' || line[0] == '\t' || is_box_line(line)) return false;
   if (is_go_call(line) || may_name_failure(line) || continues_statement(line)) return false;
+  if (line.starts_with("# Time: ") || line.starts_with("# User@Host: ")) return true;
   const possible_signs may_have(line);
   return is_logged_request(line, may_have.status) || is_django_message(line) ||
          (may_have.level && has_level_in_header(line) &&

@@ -19,8 +19,9 @@ line_level level_of(std::string_view line);
 // exception's message, which may well mention a time or a level. `usual` describes the log.
 bool begins_other_message(std::string_view line, header usual);
 
-// Matches a request, a message from Django, or a line that has its level where a logger would
-// put it, as in "[exec-1] ERROR x". Such a line begins a message even directly below an exception.
+// Matches a request, a slow statement, a message from Django, or a line that has its level where a
+// logger would put it, as in "[exec-1] ERROR x". Such a line begins a message even directly below
+// an exception.
 bool is_logger_line(std::string_view line);
 
 // Matches a line that has its own level, timestamp or request. Outside stack traces and
