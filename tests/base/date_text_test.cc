@@ -20,6 +20,28 @@ std::string moment(std::string_view text, int zone = 0) {
 
 }  // namespace
 
+TEST_CASE("dates: every form of PM in a line means the afternoon") {
+  const auto hour = [](const std::string& line) {
+    date_text date;
+    REQUIRE(read_any_date(line, date));
+    return date.ns / 3'600'000'000'000;
+  };
+  const std::string java = "Jan. 04, 2027 3:31:55";
+  for (const std::string half :
+       {" PM", " pm", "pm", "PM", " P.M.", " p. m.", "\u202fp.\u00a0m.", " EM", " 午後", " ÖS"}) {
+    INFO(half);
+    CHECK(hour(java + half) == 15);
+    CHECK(hour(std::string(java).append(half).append(" a.B main")) == 15);
+    CHECK_FALSE(read_second_rest(half + " paid"));
+  }
+  CHECK(hour("Jan 04, 2027 12:31:55 a.m. paid") == 0);
+  for (const char* const word : {" pm2 started", " pm.example.com", " pm[7]: up", " EMERG"}) {
+    CHECK(hour(java + word) == 3);
+  }
+  CHECK(hour("04.01.2027 15:31:55 am Montag") == 15);
+  CHECK(hour("Jan  4 03:31:55 pm sshd[7]: the host is called pm") == 3);
+}
+
 TEST_CASE("dates: the same instant is parsed from every supported notation") {
   for (const char* text : {
            "2026-12-21T14:03:01Z",

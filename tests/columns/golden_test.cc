@@ -94,7 +94,7 @@ TEST_CASE("golden: version 1 frames decode to their original text and fields") {
     columns::reader block;
     REQUIRE(block.open(frames));
     CHECK((block.rules() == columns::template_rules) == (std::string_view(name) == "templates"));
-    if (!is_valid_for("status", block.rules())) continue;
+    if (!is_valid_for("host", block.rules())) continue;
     const std::vector<std::string> fields{"level", "status", "host", "tags", "took", "m", "bytes"};
     CHECK(field_comparison().difference(block, text, fields).empty());
   }

@@ -106,16 +106,17 @@ TEST_CASE("K58: an erasure from version 0.6.0 stops if it uses the name of a ser
   }
 }
 
-TEST_CASE("E19: an erasure from version 0.5.0 stops only if it uses the level or the client",
+TEST_CASE("E19: an erasure from version 0.5.0 stops only if it uses a corrected field",
           "[erasure]") {
   const parameters::value_type mark{"format", "reading-4.2"};
-  const parameters unaffected{{"where", "user=7"}, {"search", "status>=500 OR label.level=x"}};
+  const parameters unaffected{{"where", "order=7"}, {"search", "took>=500 OR label.level=x"}};
   for (const auto& condition : unaffected) {
     INFO(condition.second);
     CHECK(is_still_asked({condition, mark}));
     CHECK(with_reading_mark({condition}).back() == mark);
   }
   const parameters affected{{"where", "level>=error"},
+                            {"where", "status>=500"},
                             {"where", "message.client=1.1.1.1"},
                             {"search", "x OR client=1.1.1.1"},
                             {"search", "level:error"}};

@@ -56,7 +56,7 @@ def push(node: oklog.Node, streams: list[dict[str, object]]) -> None:
 
 
 def check(case: unittest.TestCase, node: oklog.Node) -> None:
-    """Checks that the entries follow the current rules, and that the unaffected blocks still use their summaries."""
+    """Checks that the entries follow the current rules, and that the unaffected blocks still use their columns."""
     def query(service: str, *words: str) -> str:
         done = node.query("-from", released.EVERYTHING[1], "-where", f"app={service}", *words)
         case.assertEqual(done.returncode, 0, (words, done.stderr))
@@ -66,7 +66,7 @@ def check(case: unittest.TestCase, node: oklog.Node) -> None:
         case.assertEqual(int(query(service, "-c", "-where", "level>=error")), COUNT // 10, service)
         case.assertCountEqual(query(service, "-top", "level").splitlines(), [f"{usual}\t900", "error\t100"], service)
     case.assertEqual(query("web", "-top", "url_path").split(), ["/tea", "900", "/pay", "100"])
-    case.assertRegex(query("web", "-top", "level", "-explain"), r"count-statistics +[1-9]")
+    case.assertRegex(query("web", "-top", "level", "-explain"), r"aggregate-columns +[1-9]")
     case.assertRegex(query("web", "-top", "url_path", "-explain"), r"aggregate-columns +[1-9]")
     listed = oklog.run("patterns", "-store", node.api, "-from", released.EVERYTHING[1], "-o", "json", "app=billing")
     case.assertEqual([row["pattern"] for row in json.loads(listed.stdout)["patterns"]],

@@ -96,7 +96,7 @@ TEST_CASE("formats: the built-in definitions change only together with field_rul
   std::string definitions;
   for (const format_ptr& format : builtin_formats()) definitions += format->definition();
   // Nodes merge their results if their `field_rules` are equal, so a released definition is fixed.
-  CHECK(field_rules == 6);
+  CHECK(field_rules == 7);
   CHECK(xxh3_64(definitions) == 0xfa187c16269c00b8U);
 }
 
@@ -130,7 +130,7 @@ TEST_CASE("formats: asking for one field gives the value that reading all fields
 
 TEST_CASE("formats: the general rules find the level where a format leaves it to them", "[query]") {
   field_reader reader;
-  for (const std::string_view name : {"nginx-error", "tomcat", "spring-boot", "logback"}) {
+  for (const std::string_view name : {"nginx-error", "spring-boot", "logback"}) {
     const format_ptr& format = format_set().find(name);
     CHECK_FALSE(format->has_field("level"));
     for (const std::string& sample : samples_of_format(*format)) {

@@ -116,15 +116,15 @@ TEST_CASE("fields: url_path is the path of a request without its query") {
   CHECK(added_formats::without([] { return url_path_in("GET /pay 200 3ms"); }, 5) == "(none)");
 }
 
-TEST_CASE("E19: only conditions on the level, url_path or a pattern depend on version 6") {
+TEST_CASE("E19: a condition depends on the last version that changed its field") {
   const auto version = [](const std::string& condition) {
     return oldest_rules_for(parse_query({{"where", condition}}, wall_time()).value());
   };
-  CHECK(version("level>=error") == 6);
-  CHECK(version("log.url_path=/a") == 6);
+  CHECK(version("level>=error") == 7);
+  CHECK(version("log.url_path=/a") == 7);
   CHECK(version("_pattern=" + format(id_of_shape("a"))) == 6);
-  CHECK(version("client=1.1.1.1") == 5);
-  CHECK(version("path=/a") == 4);
+  CHECK(version("client=1.1.1.1") == 7);
+  CHECK(version("order=7") == 4);
 }
 
 }  // namespace oklog

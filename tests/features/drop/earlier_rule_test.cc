@@ -105,4 +105,35 @@ TEST_CASE("drop: a rule saved by version 0.6.0 keeps the entries that only versi
   }
 }
 
+TEST_CASE("drop: a rule saved by version 0.7.0 keeps the requests whose fields were corrected") {
+  const std::string time = " [04/Jan/2027:10:00:01 +0000] ";
+  const std::string corrected = "10.0.0.1 - -" + time + "200 \"GET /a HTTP/1.1\" 512";
+  const std::vector<std::string> lines{corrected, "10.0.0.1 - -" + time + "\"GET /\" 200 512"};
+  for (const char* const search : {"status=200", "status<500", "level!=error", "bytes=512"}) {
+    CHECK(kept_by_saved_rule({.search = search, .reading = 6}, lines) == corrected + "\n");
+    CHECK(kept_by_saved_rule({.search = search, .reading = field_rules}, lines).empty());
+  }
+}
+
+TEST_CASE("drop: a rule saved by version 0.7.0 keeps the lines that its format only now fits") {
+  const std::vector<std::pair<std::string, std::string>> cases{
+      {"{time} [{user}] {_}", "2027-01-02 12:00:00 WIB [anna] paid"},
+      {"{time} [{user}] {_}", "Jan 02, 2027 3:31:55 P.M. [anna] paid"},
+      {"{time:Jan 02} [{user}] {_}", "janv. 02, 2027 15:31:55 [anna] paid"}};
+  const std::vector<label> labels{{"oklog.format", "redis"}};
+  const auto keeps = [&](const std::string& search, const std::string& layout,
+                         const std::string& line, std::uint32_t reading) {
+    const std::string definition = R"({"name":"redis","entries":[")" + layout + "\"]}";
+    const terms what{.search = search, .reading = reading, .formats = {definition}};
+    return !kept_by_saved_rule(what, {line}, labels).empty();
+  };
+  for (const auto& [layout, line] : cases) {
+    CHECK(keeps("user=anna", layout, line, 4));
+    CHECK_FALSE(keeps("user=anna", layout, line, field_rules));
+  }
+  // A built-in format now hides this pair.
+  CHECK(keeps("user!=anna", "[{user}] {_}", "[-] user=anna", 4));
+  CHECK_FALSE(keeps("user!=anna", "[{user}] {_}", "[-] user=anna", field_rules));
+}
+
 }  // namespace oklog::drop

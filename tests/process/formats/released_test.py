@@ -15,6 +15,7 @@ import released_entries
 import released_formats
 import released_levels
 import released_reading
+import released_requests
 import released_rules
 import released_templates
 import s3_servers
@@ -99,6 +100,9 @@ class Stored(Case):
 
     def test_the_entries_that_version_0_6_0_stored_get_their_levels_and_keep_their_pattern_ids(self):
         released_entries.check(self, self.opened(released.RELEASED / "2ed61de4" / released_entries.ENTRIES))
+
+    def test_the_sizes_that_version_0_7_0_stored_as_statuses_are_not_used(self):
+        released_requests.check(self, self.opened(released.RELEASED / "60288135" / released_requests.REQUESTS))
 
     def test_the_template_blocks_of_version_0_6_0_can_be_searched_and_restored(self):
         data = released.RELEASED / "2ed61de4" / released_templates.TEMPLATES
