@@ -252,9 +252,8 @@ env::awaitable<result<>> handle_write_document(document_service& service,
   const auto done = co_await service.write(r, *of, std::move(next));
   if (done) {
     out.set("ETag", "\"" + format(done->at) + "\"");
-    const auto asked = read_question(text_in(parse_json(done->text), "question"));
     const std::string body = with_warnings(json_text(edition_json(of->name, *done)) + "\n",
-                                           asked ? *asked : parameters());
+                                           parameters_of_rule(done->text));
     co_return co_await out.send_json(200, body, http::json_headers::utf8_no_store);
   }
   const auto now = newest_shown(view_of_client(r, viewer, of), service.document_set(), *of);

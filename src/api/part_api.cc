@@ -10,6 +10,7 @@
 #include "oklog/api/route_list.h"
 #include "oklog/query/calculation.h"
 #include "oklog/query/formats/definitions.h"
+#include "oklog/query/label_rules.h"
 #include "oklog/query/lists/inline_list.h"
 #include "oklog/query/series_question.h"
 #include "oklog/query/sort/id_set.h"
@@ -248,6 +249,7 @@ result<part_request> read_form(const std::vector<http::parameter>& form, const p
   }
   if (read.asks.size() > near_asks_max)
     return fail(errc::invalid, "there are too many 'near' parameters");
+  params.push_back(label_rules_mark(first_label_rules));  // An older node does not name a version.
   TRY_LET(read.what.q, parse_query(params, with.clock.now(), std::move(list)));
   TRY(bind_peer_formats(read.what.q, params));
   if (!read.what.hashes) read.what.q.only_ids = std::move(only_ids);
@@ -323,6 +325,10 @@ env::awaitable<result<>> handle_live(part_service& service, part_setting with, c
 std::vector<http::parameter> form_of(const query& q, bool aggregates = false) {
   std::vector<http::parameter> form;
   for (auto& [name, value] : to_peer_parameters(q)) form.push_back({name, value});
+  if (q.extracted.label_rules() == current_label_rules && (aggregates || !q.where.empty())) {
+    auto [name, value] = label_rules_mark(current_label_rules);
+    form.push_back({std::move(name), std::move(value)});
+  }
   if (!aggregates && !q.where.asks_records() && q.format_name.empty()) return form;
   for (auto& [name, value] : formats_for_peer(q)) form.push_back({name, value});
   return form;
@@ -468,6 +474,10 @@ env::awaitable<result<said_costs>> ask_costs(http::client by, std::string addres
   CO_TRY_LET(auto answer, co_await open_call(client, std::move(request), terms));
   if (what.q.where.search() != nullptr && !answer.header(search_header)) {
     co_return fail(errc::not_found, "it runs an older version that does not support search=");
+  }
+  if (needs_label_rules(what.q) && !answer.header(label_rules_header)) {
+    co_return fail(errc::not_found,
+                   "it runs an older version in which service does not fall back to service_name");
   }
   const std::size_t conditions = what.q.where.size();
   if (what.q.where.asks_derived() && conditions > 0 &&

@@ -1,5 +1,7 @@
 #include "oklog/api/peer_compatibility.h"
 
+#include <algorithm>
+
 #include "oklog/query/fields.h"
 #include "oklog/query/other_reading.h"
 #include "oklog/query/series_question.h"
@@ -13,6 +15,11 @@ bool counts_by_other_rules(const part_ask& asked, const answer_summary& said, bo
   if (asked.by) {
     const std::size_t measured = asked.by->measured().size() + asked.by->condition_count();
     if (!same_fields || said.measured != measured) return true;
+    const auto is_misread = [&said](const field_name& name) {
+      return name.depends_on_label_rules() && name.label_rules() > first_label_rules &&
+             name.label_rules() != said.label_rules;
+    };
+    if (std::ranges::any_of(asked.by->asked(), is_misread)) return true;
     if (asked.by->asks_patterns() && said.shape_rules != shape_rules) return true;
   }
   return asked.table && !knows_table && !(same_fields && said.series_rules == series_rules);

@@ -4,9 +4,11 @@
 #include <array>
 
 #include "oklog/base/error_cause.h"
+#include "oklog/base/json.h"
 #include "oklog/base/percent.h"
 #include "oklog/base/text.h"
 #include "oklog/http/url.h"
+#include "oklog/query/label_rules.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::api {
@@ -36,7 +38,8 @@ result<parameters> read_question(std::string_view text) {
   while (!text.empty()) {
     std::string_view pair = take_until(text, '&');
     // The marker with "-2" excludes versions up to 0.6.0 (features/standing/alert_rule.h).
-    const bool is_marker = pair == upgraded_only || pair == std::string(upgraded_only) + "-2";
+    const bool is_marker = pair == upgraded_only || pair == label_rules_only ||
+                           pair == std::string(upgraded_only) + "-2";
     if (pair.empty() || is_marker) continue;
     TRY_LET(std::string name, http::form_decode(take_until(pair, '=')));
     TRY_LET(std::string value, http::form_decode(pair));
@@ -56,9 +59,23 @@ result<query> parse_saved_query(std::string_view text, std::shared_ptr<const ent
   }
   asked->emplace_back("from", format(ulid_min));
   asked->emplace_back("to", format(ulid_max));
+  asked->push_back(label_rules_mark(first_label_rules));
   auto q = parse_query(*asked, wall_time(), std::move(list));
   if (!q) return in_saved_query(q.error());
   return q;
+}
+
+std::string with_label_rules(std::string text, std::uint32_t version) {
+  const auto [name, value] = label_rules_mark(version);
+  return text.append(text.empty() ? "" : "&").append(name).append("=").append(value);
+}
+
+parameters parameters_of_rule(std::string_view document) {
+  const json rule = parse_json(document);
+  auto asked = read_question(with_label_rules(text_in(rule, "question")));
+  if (!asked || !rule.contains("question")) return {};
+  for (const char* key : {"by", "calc"}) asked->emplace_back(key, text_in(rule, key));
+  return std::move(*asked);
 }
 
 erased_ptr erased_for(std::string_view text, erased_ptr list) {
@@ -73,7 +90,7 @@ std::string format_saved_query(const query& q) {
   std::string text;
   for (const auto& [name, value] : to_parameters(q)) {
     if (std::find(not_lasting.begin(), not_lasting.end(), name) != not_lasting.end()) continue;
-    if (name == "labels" || name == "bare") continue;
+    if (name == "labels" || name == "bare" || name == label_rules_parameter) continue;
     // Field conditions are called "field" in requests between nodes, but "where" in documents.
     const std::string shown = name == "field" ? "where" : name;
     text += (text.empty() ? "" : "&") + shown + "=" + percent_encode(value);

@@ -9,6 +9,7 @@
 #include "oklog/base/shell_word.h"
 #include "oklog/erasure/erasure_reading.h"
 #include "oklog/query/formats/definitions.h"
+#include "oklog/query/label_rules.h"
 #include "oklog/query/lists/inline_list.h"
 #include "oklog/query/record_writer.h"
 #include "oklog/query/search_filter.h"
@@ -229,6 +230,7 @@ result<erasure_request> parse_erasure_request(const parameters& params, wall_tim
 result<query> erasure_query(parameters question, const ulid& from, const ulid& to) {
   question.insert(question.begin(), {{"from", format(from)}, {"to", format(to)}, {"audit", "no"}});
   question = without_reading_mark(std::move(question));
+  question.push_back(label_rules_mark(first_label_rules));  // Used only if `question` has none.
   TRY_LET(query q, parse_with_inline_list(question, wall_time()));
   TRY(bind_definitions(q, definitions_in(question)));
   return q;
@@ -315,6 +317,7 @@ parameters question_to_save(const erasure_request& request) {
   parameters question = request.question;
   for (const std::string& one : request.definitions)
     question.emplace_back(definition_parameter, one);
+  if (needs_label_rules(request.asked)) question.push_back(label_rules_mark(current_label_rules));
   return with_reading_mark(std::move(question));
 }
 
@@ -346,7 +349,7 @@ parameters question_in_any_spelling(const erasure_request& request) {
 std::string question_flags(const parameters& question) {
   std::string text;
   for (const auto& [name, value] : without_reading_mark(question)) {
-    if (name == definition_parameter) continue;
+    if (name == definition_parameter || name == label_rules_parameter) continue;
     text.append(text.empty() ? "-" : " -").append(name == format_parameter ? "format" : name);
     const bool is_switch = name == "regex" || name == "i" || name == "invert";
     if (!is_switch) {

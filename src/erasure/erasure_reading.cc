@@ -6,6 +6,7 @@
 #include "oklog/base/utf8.h"
 #include "oklog/erasure/erasure_question.h"
 #include "oklog/query/formats/definitions.h"
+#include "oklog/query/label_rules.h"
 #include "oklog/query/other_reading.h"
 #include "oklog/query/shape.h"
 #include "oklog/query/spellings.h"
@@ -20,7 +21,8 @@ constexpr std::string_view reading_parameter = "format";
 parameters::value_type own_reading_mark(const parameters& question) {
   parameters conditions;
   for (const auto& p : question) {
-    if (p.first == "where" || p.first == "search" || p.first == "extract") conditions.push_back(p);
+    if (p.first == "where" || p.first == "search" || p.first == "extract" || is_label_rules_mark(p))
+      conditions.push_back(p);
   }
   const auto q = erasure_query(conditions, ulid_min, ulid_max);
   const bool has_formats = !definitions_in(question).empty();
@@ -66,7 +68,7 @@ bool has_one_reading(const parameters& question) {
   std::vector<std::string> patterns;
   for (const auto& [name, value] : question) {
     if (name == "list") return false;  // Versions differ in how list entries match.
-    if (name == definition_parameter) return false;
+    if (name == definition_parameter || name == label_rules_parameter) return false;
     if (name == "extract") patterns.push_back(value);
   }
   const auto extracted = extraction::make(patterns, false);

@@ -224,6 +224,7 @@ std::string to_json(const answer_summary& s) {
                  {"bare", s.bare},
                  {"measured", s.measured},
                  {"field_rules", s.field_rules},
+                 {"label_rules", s.label_rules},
                  {"series_rules", s.series_rules},
                  {"shape_rules", s.shape_rules},
                  {"now_ms", s.now_ms},
@@ -347,6 +348,7 @@ result<answer_summary> parse_summary(std::string_view text) {
   s.bare = count_in(j, "bare");
   s.measured = count_in(j, "measured");
   s.field_rules = count_in(j, "field_rules");
+  s.label_rules = count_in(j, "label_rules");
   s.series_rules = count_in(j, "series_rules");
   s.shape_rules = count_in(j, "shape_rules");
   s.now_ms = count_in(j, "now_ms");

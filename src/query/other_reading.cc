@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "oklog/query/label_rules.h"
 #include "oklog/query/search_filter.h"
 #include "oklog/record/pushed_labels.h"
 #include "query/search/syntax.h"
@@ -44,15 +45,18 @@ bool is_read_alike(const field_condition& c) {
 }
 
 std::string wider_condition(const field_condition& c) {
-  if (c.negated() || c.only_value() == nullptr || c.name().is_service()) return "";
+  if (c.negated() || c.only_value() == nullptr) return "";
+  wide_searches any;
   if (may_be_inferred_service(c.name())) {
+    if (c.name().is_service() && !c.name().is_service_alias()) return "";
     const std::string value = "=" + grammar::in_search_quotes(*c.only_value());
-    return search_for_any({std::string(derived_scope).append(service_name_label) + value,
-                           std::string("label.").append(inferred_service_label) + value});
+    any = {std::string(derived_scope).append(service_name_label) + value,
+           std::string("label.").append(inferred_service_label) + value};
+    if (c.name().is_derived()) return search_for_any(any);
   }
   const std::string label = grammar::spell_name("label." + c.name().name()) + "=" +
                             grammar::in_search_quotes(*c.only_value());
-  wide_searches any{label, search_for_run(c.words())};
+  any.insert(any.end(), {label, search_for_run(c.words())});
   // A format's value, such as a duration with its unit, need not appear in the line.
   for (const std::string_view label_name : format_labels) {
     if (c.name().may_have_format()) any.push_back("label." + std::string(label_name) + "=*");
@@ -114,6 +118,7 @@ std::uint32_t oldest_rules_for(const query& q) {
 }
 
 bool reads_differently(const answer_summary& said, const query& q) {
+  if (said.label_rules != current_label_rules && needs_label_rules(q)) return true;
   return said.field_rules != field_rules && depends_on_reading(q);
 }
 

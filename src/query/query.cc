@@ -6,6 +6,7 @@
 
 #include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
+#include "oklog/query/label_rules.h"
 #include "oklog/query/lists/inline_list.h"
 #include "oklog/query/record_cells.h"
 #include "oklog/query/record_writer.h"
@@ -235,6 +236,8 @@ parameters parameters_for(const query& q, bool hide) {
   }
   for (const std::string& pattern : q.extracted.patterns()) params.emplace_back("extract", pattern);
   if (!q.format_name.empty()) params.emplace_back(format_parameter, q.format_name);
+  if (q.extracted.label_rules() != current_label_rules)
+    params.push_back(label_rules_mark(q.extracted.label_rules()));
   if (q.needs_labels()) params.emplace_back("labels", "1");
   if (q.bare) params.emplace_back("bare", "1");
   for (const std::string& pattern : q.patterns) params.emplace_back("q", pattern);
@@ -287,13 +290,18 @@ result<query> read_query(const parameters& params, wall_time now, list_ptr list,
   q.count_only = flag(params, "count");
   q.labels = flag(params, "labels");
   q.format_fields = flag(params, "format_fields");
+  q.internal_labels = flag(params, "internal");
   q.bare = flag(params, "bare");
   q.without_audit = first_of(params, "audit") == "no";
   q.disks_only = first_of(params, "bucket") && !flag(params, "bucket");
   auto extracted = extraction::make(all_of(params, "extract"), q.ignore_case);
   if (!extracted) return at_parameter("extract", extracted.error());
   q.format_name = first_of(params, format_parameter).value_or("");
-  q.extracted = extracted->with_formats(choice_for(q.format_name, {}));
+  TRY_LET(const std::uint64_t rules,
+          number_parameter(params, label_rules_parameter, current_label_rules, first_label_rules,
+                           current_label_rules));
+  q.extracted = extracted->with_formats(choice_for(q.format_name, {}))
+                    .with_label_rules(static_cast<std::uint32_t>(rules));
   TRY(parse_conditions(params, ignore_escapes, q));
   if (const auto names = first_of(params, "fields")) {
     auto fields = parse_cell_names(*names);

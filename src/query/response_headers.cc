@@ -1,5 +1,6 @@
 #include "oklog/base/percent.h"
 #include "oklog/query/entry_list.h"
+#include "oklog/query/label_rules.h"
 #include "oklog/query/other_reading.h"
 #include "oklog/query/query.h"
 #include "oklog/query/record_writer.h"
@@ -38,6 +39,8 @@ std::vector<std::pair<std::string, std::string>> echo_headers(const query& q) {
   if (q.list) headers.emplace_back(list_header, q.list->name());
   headers.emplace_back(format_header, q.format_name.empty() ? "*" : percent_encode(q.format_name));
   if (q.bare) headers.emplace_back(bare_header, "1");
+  if (needs_label_rules(q))
+    headers.emplace_back(label_rules_header, std::to_string(current_label_rules));
   return headers;
 }
 
@@ -46,6 +49,7 @@ answer_summary first_word(const query& q, coverage covered) {
       std::move(covered), {}, q.where.size(), q.conditions(), q.extracted.patterns().size()};
   said.search = needs_search_support(q) ? 1 : 0;
   said.field_rules = depends_on_reading(q) ? field_rules : 0;
+  said.label_rules = needs_label_rules(q) ? current_label_rules : 0;
   said.bare = q.bare ? 1 : 0;
   return said;
 }

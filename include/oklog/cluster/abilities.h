@@ -83,7 +83,9 @@ inline constexpr formats log_formats_format = 1U << 28;
 inline constexpr formats sorting_format = 1U << 29;
 // A drop rule can record the parser version (`field_rules`) of its preview. Capability only.
 inline constexpr formats drop_reading_format = 1U << 30;
-// All formats that this version can read. Bits that are not named above are available for use.
+// Queries and saved rules can choose a version of the label rules (rule K70). Capability only.
+inline constexpr formats label_rules_format = 1U << 31;
+// All formats that this version can read. All 32 bits are in use.
 inline constexpr formats all_formats =
     labels_format | columns_format | search_format | documents_v2_format | classes_format |
     bucket_format | erasure_format | lists_format | cases_format | closed_ranges_format |
@@ -91,7 +93,7 @@ inline constexpr formats all_formats =
     topic_templates_format | drop_format | sites_format | teams_format | calc_alerts_format |
     more_lists_format | rates_by_value_format | output_settings_format | label_context_format |
     stopped_erasures_format | drop_reading_format | alert_controls_format | receivers_format |
-    backup_format | hold_format | log_formats_format | sorting_format;
+    backup_format | hold_format | log_formats_format | sorting_format | label_rules_format;
 
 struct abilities {
   formats reads = 0;     // 0 if the node is too old to report its formats.

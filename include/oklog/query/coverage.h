@@ -114,6 +114,8 @@ struct answer_summary {
   std::uint64_t bare = 0;    // 1: it was asked for added parts, and gives them
   // Names the erased records that it knows in the range that was asked for (rule E5); empty: none.
   std::string erased = {};
+  // The version of the label rules (label_rules.h) that the node applied, or 0 if it does not say.
+  std::uint64_t label_rules = 0;
 };
 std::string to_json(const answer_summary& s);
 result<answer_summary> parse_summary(std::string_view json);

@@ -16,6 +16,8 @@ namespace oklog {
 
 inline constexpr std::string_view derived_scope = "_stream.";
 inline constexpr std::string_view service_name_label = "service_name";
+// The name that users type. On a line without such a field or label, it stands for `service_name`.
+inline constexpr std::string_view service_field = "service";
 // The first version of `field_rules` in which an agent's inferred name can be the `service_name`.
 inline constexpr std::uint32_t inferred_service_rules = 6;
 

@@ -4,6 +4,7 @@
 // which define further fields. Immutable and thread-safe.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -21,6 +22,12 @@ namespace oklog {
 
 inline constexpr std::size_t extract_patterns_max = 8;
 inline constexpr int extract_groups_max = 32;  // Per regex, including unnamed groups.
+
+// The versions of the rules that decide what the name of a label means (see label_rules.h). Up to
+// oklog 0.7.0, `service` is only a field or label with that name. Since version 2, it falls back to
+// `service_name`.
+inline constexpr std::uint32_t first_label_rules = 1;
+inline constexpr std::uint32_t current_label_rules = 2;
 
 class extracted_field {
  public:
@@ -51,6 +58,8 @@ class extraction {
 
   const format_choice& formats() const { return formats_; }
   extraction with_formats(format_choice formats) const;
+  std::uint32_t label_rules() const { return label_rules_; }
+  extraction with_label_rules(std::uint32_t version) const;
 
  private:
   result<> add(const std::string& pattern, bool ignore_case);
@@ -58,6 +67,7 @@ class extraction {
   std::vector<std::string> patterns_;
   std::vector<std::shared_ptr<const extracted_field>> fields_;
   format_choice formats_;
+  std::uint32_t label_rules_ = current_label_rules;
 };
 
 }  // namespace oklog

@@ -92,7 +92,20 @@ class field_name {
   bool is_pattern() const { return pattern_ != pattern_form::none; }
   pattern_form shape_form() const { return pattern_; }
   void set_shape_form(pattern_form form) { pattern_ = form; }
-  bool is_service() const { return name_ == service_name_label && labels_ && text_; }
+  // Returns true for `service_name`, and for `service` if it falls back to that name.
+  bool is_service() const {
+    return is_service_alias() || (name_ == service_name_label && labels_ && text_);
+  }
+  // Returns true if this is `service`, and a line without it gets the value of `service_name`. That
+  // value may be in the text, so a summary or column of `service` alone is not enough (rule K70).
+  bool is_service_alias() const { return may_be_alias_ && label_rules_ > first_label_rules; }
+  // Returns true if the versions of the label rules (extraction.h) read this name differently.
+  bool depends_on_label_rules() const { return may_be_alias_; }
+  std::uint32_t label_rules() const { return label_rules_; }
+  // Makes `service` refer only to a field or label with that name.
+  void remove_alias() { may_be_alias_ = false; }
+  // Returns true if this is the alias, and the `service_name` of this stream's lines is consulted.
+  bool reads_stated_service(const label_set* labels) const;
   // Returns true if lines that lack the field inherit a value from the stream. The value is the
   // stream's `service_name` or a yielding label (pushed_labels.h).
   bool has_fallback(const label_set* labels) const;
@@ -129,6 +142,8 @@ class field_name {
   pattern_form pattern_;
   bool labels_ = true;
   bool text_ = true;
+  bool may_be_alias_;
+  std::uint32_t label_rules_;
   format_choice formats_;
   bool allows_format_;
   bool has_forced_format_;  // True if the query applies a format with this field to all streams.
@@ -217,6 +232,8 @@ class field_reader {
  private:
   field_values find_stated(const field_name& name, const record_origin& origin,
                            std::string_view text);
+  field_values find_by_own_name(const field_name& name, const record_origin& origin,
+                                std::string_view text, bool& parsed);
 
   struct buffers;
   std::unique_ptr<buffers> b_;

@@ -80,6 +80,7 @@ struct query {
   output_format format = output_format::text;
   std::vector<std::string> fields;  // the columns of csv (record_cells.h)
   bool format_fields = false;       // format_fields=1: JSON has the fields of a line's log format
+  bool internal_labels = false;     // internal=1: a list of fields includes the labels `oklog.*`
   bool for_spreadsheet = false;     // summary=false with csv: begins with a byte order mark
   output_order order = output_order::ascending;
   std::uint64_t limit = no_limit;  // at most so many matches, the first in order

@@ -12,6 +12,7 @@
 #include "oklog/document/document.h"
 #include "oklog/erasure/erasure_question.h"
 #include "oklog/query/formats/definitions.h"
+#include "oklog/query/label_rules.h"
 #include "oklog/query/line_groups.h"
 #include "oklog/query/lists/inline_list.h"
 #include "oklog/query/terminal.h"
@@ -35,6 +36,7 @@ constexpr json_struct stored_period_json([](auto& f, auto& p) {
   f.optional("more", p.what.more);
   f.optional("reading", p.what.reading);
   f.optional("formats", p.what.formats);
+  f.optional("label_rules", p.what.label_rules);
 });
 constexpr json_struct stored_rule_json([](auto& f, auto& r) {
   f("periods", r.periods, stored_period_json);
@@ -175,6 +177,7 @@ result<query> unbound_query_of(const terms& what, wall_time now) {
   params.emplace_back("audit", "no");
   for (const std::string& topic : what.topics) params.emplace_back("topic", topic);
   if (!what.search.empty()) params.emplace_back("search", what.search);
+  params.push_back(label_rules_mark(std::max(what.label_rules, first_label_rules)));
   return parse_with_inline_list(params, now);
 }
 

@@ -42,6 +42,9 @@ struct terms {
   std::uint32_t reading = 0;
   // The definitions of the log formats that the preview used. No other format applies (rule K59).
   std::vector<std::string> formats = {};
+  // The version of the label rules (query/label_rules.h), or 0 for the first version. Older nodes
+  // reject a rule that has this key, and keep its lines.
+  std::uint32_t label_rules = 0;
   friend bool operator==(const terms&, const terms&) = default;
 
   bool covers(std::string_view topic) const;

@@ -12,6 +12,7 @@
 #include "oklog/env/time_zones.h"
 #include "oklog/query/calculation.h"
 #include "oklog/query/fields.h"
+#include "oklog/query/label_rules.h"
 #include "oklog/query/line_groups.h"
 #include "oklog/query/pattern_list.h"
 #include "oklog/query/terminal.h"
@@ -357,7 +358,7 @@ void add_chart(parameters& link, const std::string& function) {
 
 // The web UI has only one search box, so search terms joined by OR become one regular expression.
 parameters for_page(parameters asked) {
-  std::erase_if(asked, [](const auto& p) { return p.first == "audit"; });
+  std::erase_if(asked, [](const auto& p) { return p.first == "audit" || is_label_rules_mark(p); });
   for (auto& p : asked) {
     if (p.first == "pattern1") p.first = "where";
   }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "oklog/api/saved_question.h"
+#include "oklog/query/label_rules.h"
 #include "oklog/record/topic.h"
 
 namespace oklog::standing {
@@ -14,11 +15,18 @@ result<std::set<parameters::value_type>> normalized_question(std::string_view qu
   TRY_LET(query q, api::parse_saved_query(question));
   // A team's rule always has audit=no, which has no effect if the rule names only other topics.
   if (!q.topics.empty() && std::ranges::count(q.topics, audit_topic) == 0) q.without_audit = false;
-  const parameters all = to_parameters(q);
+  parameters all = to_parameters(q);
+  std::erase_if(all, is_label_rules_mark);
   return std::set<parameters::value_type>(all.begin(), all.end());
 }
 
 }  // namespace
+
+bool selects_the_same(std::string_view first_question, std::string_view second_question) {
+  const auto first = normalized_question(first_question);
+  const auto second = normalized_question(second_question);
+  return first && second && *first == *second;
+}
 
 bool watches_the_same(std::string_view before, std::string_view after) {
   const result<alert_rule> a = parse_alert(before);
@@ -28,10 +36,7 @@ bool watches_the_same(std::string_view before, std::string_view after) {
   const bool same_grouping = a->by == b->by && a->list.empty() == b->list.empty();
   const bool same_measure =
       a->of_shapes() == b->of_shapes() && a->calc.function == b->calc.function;
-  if (!same_grouping || !same_measure) return false;
-  const auto first = normalized_question(a->question);
-  const auto second = normalized_question(b->question);
-  return first && second && *first == *second;
+  return same_grouping && same_measure && selects_the_same(a->question, b->question);
 }
 
 bool keeps_incidents(const alert_rule& rule, std::string_view address) {

@@ -18,6 +18,8 @@ namespace oklog::standing {
 // Returns true if two alert documents watch the same lines and group them in the same way. The
 // order of flags, thresholds, windows, receivers and the entries of a list do not matter.
 bool watches_the_same(std::string_view before, std::string_view after);
+// Returns true if two stored queries are equivalent, apart from their version of the label rules.
+bool selects_the_same(std::string_view first_question, std::string_view second_question);
 
 // Returns true if the receiver keeps an incident open until it gets a "resolve" event. This applies
 // to PagerDuty, and to a webhook whose template uses {{action}}.

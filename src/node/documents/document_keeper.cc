@@ -253,6 +253,11 @@ env::awaitable<result<document::edition>> document_keeper::write(const http::req
   if (rules.look) {
     CO_TRY(co_await rules.look(by, of, next));
   } else if (!next.deleted) {
+    if (rules.complete) {
+      const document::edition* const before = document_set().find(of);
+      next.text = rules.complete(std::move(next.text),
+                                 before != nullptr ? before->text : std::string_view());
+    }
     CO_TRY(rules.fit(next.text));
     if (rules.for_nodes) {
       CO_TRY(may_reach_machine(by, of, next.text));

@@ -63,6 +63,11 @@ class document_keeper final : public api::document_service,
   void set_judge(const std::string& kind, judge decide) {
     kinds_.at(kind).decide = std::move(decide);
   }
+  // Returns the text to save instead of `text`. `before` is the text that it replaces, or is empty.
+  using completion = std::function<std::string(std::string text, std::string_view before)>;
+  void set_completion(const std::string& kind, completion complete) {
+    kinds_.at(kind).complete = std::move(complete);
+  }
   // Limits a kind to `most` documents. `why` is appended to the error message.
   void limit_kind(const std::string& kind, std::size_t most, std::string why) {
     kinds_.at(kind).most = most;
@@ -142,6 +147,7 @@ class document_keeper final : public api::document_service,
     std::size_t most = 0;  // The document limit for this kind, or 0 for none.
     std::string why_no_more = {};
     state_test keeps_state = nullptr;
+    completion complete = nullptr;
   };
   using change_fn = std::function<result<bool>(document::document_set&)>;
 

@@ -289,6 +289,7 @@ env::awaitable<void> peer_queries::answer_part(api::part_ask what, api::half h,
   first.erased = erased_mark(what.q.erased, what.q.from, what.q.to);
   if (what.by) {
     first.field_rules = field_rules;
+    first.label_rules = what.q.extracted.label_rules();
     first.shape_rules = shape_rules;
     first.measured = what.by->measured().size() + what.by->condition_count();
   }

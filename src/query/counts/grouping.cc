@@ -35,7 +35,8 @@ std::span<const std::string_view> verdict_values(truth holds) {
 
 // Such a condition also matches the former name of the stream's service.
 bool tests_service(const std::shared_ptr<const field_condition>& condition) {
-  return condition && condition->name().name() == service_name_label;
+  if (!condition) return false;
+  return condition->name().is_service_alias() || condition->name().name() == service_name_label;
 }
 
 line_level level_in(const field_values& found) {
@@ -239,11 +240,11 @@ std::string_view group_reader::stand_in(std::string_view text, const record_orig
   std::uint32_t arrays = 0;
   for (std::size_t i = 0; i < by_.of_text_.size(); ++i) {
     const field_name& asked = by_.asked_[i];
-    const bool has_format = asked.format_for(origin.labels) != nullptr;
+    const bool needs_labels = asked.is_service_alias() || asked.format_for(origin.labels) != nullptr;
     const field_name& name =
-        has_format || (columns && !asked.is_pattern()) ? asked : by_.of_text_[i];
+        needs_labels || (columns && !asked.is_pattern()) ? asked : by_.of_text_[i];
     const auto values =
-        name.asks_text() ? find(i, name, has_format ? origin : from, text) : no_values;
+        name.asks_text() ? find(i, name, needs_labels ? origin : from, text) : no_values;
     if (values.size() > 1) arrays |= 1U << i;
     append_values(groups_, values);
   }

@@ -10,6 +10,7 @@
 #include "oklog/base/json.h"
 #include "oklog/base/shell_word.h"
 #include "oklog/base/text.h"
+#include "oklog/query/label_rules.h"
 #include "oklog/query/level.h"
 #include "oklog/query/terminal.h"
 #include "oklog/record/topic.h"
@@ -23,7 +24,7 @@ namespace oklog {
 namespace {
 
 // The web UI translates these messages by their codes (ui/src/words/said_zh.ts).
-constexpr std::array<std::pair<std::string_view, std::string_view>, 22> warning_wordings{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 23> warning_wordings{{
     {"final_break",
      "{text} ends with a line break, so it cannot match the end of a line. In YAML, use >- or |- "
      "instead of > or |"},
@@ -72,6 +73,10 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 22> warning_
     {"no_such_label", "{text} can never match, because no label can have this name and value"},
     {"contradiction", "{text} contradicts {other}, and a line must match both"},
     {"nothing_to_invert", "-invert without -q excludes every line"},
+    {"earlier_service",
+     "in this rule, {text} means only a field or label with that name, because the rule was first "
+     "saved while a node ran oklog 0.7.0 or earlier. To include the services that oklog derives, "
+     "use service_name instead"},
 }};
 
 // The kinds of text in a query. Each check applies to some of them.
@@ -278,6 +283,7 @@ class query_checker {
     check_search(words);
     const auto is_hint = [](const query_warning& w) { return w.level == warning_level::hint; };
     if (q && std::ranges::all_of(found, is_hint)) check_contradictions(*q);
+    if (q && q->extracted.label_rules() == first_label_rules) check_label_rules(*q, asked);
   }
 
   std::vector<query_warning> found;
@@ -293,6 +299,16 @@ class query_checker {
       if (!rest.empty()) w.text += take_until(rest, '}') == "text" ? w.argument : w.other;
     }
     found.push_back(std::move(w));
+  }
+
+  void check_label_rules(const query& q, const parameters& asked) {
+    const auto value_of = [&asked](const char* name) {
+      const auto found = std::ranges::find(asked, name, &parameters::value_type::first);
+      return found == asked.end() ? std::string() : found->second;
+    };
+    parameter_ = "where";
+    if (depends_on_label_rules(q, value_of("by"), value_of("calc")))
+      add("earlier_service", std::string(service_field));
   }
 
   void check_text(const std::string& text, text_role role) {

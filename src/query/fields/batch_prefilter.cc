@@ -17,12 +17,12 @@ constexpr std::size_t text_bytes_per_candidate = 512;
 bool mean_one_field(const field_name& a, const field_name& b) {
   return a.name() == b.name() && a.asks_labels() == b.asks_labels() &&
          a.asks_text() == b.asks_text() && a.is_derived() == b.is_derived() &&
-         a.shares_formats_with(b);
+         a.is_service() == b.is_service() && a.shares_formats_with(b);
 }
 
 // The sieve keeps one value for each stream, so it cannot judge a service that has two names.
 bool has_two_names(const field_name& name, const record_origin& origin) {
-  return name.name() == service_name_label &&
+  return (name.is_service_alias() || name.name() == service_name_label) &&
          !former_service_name(origin.topic, origin.labels).empty();
 }
 

@@ -68,6 +68,12 @@ extraction extraction::with_formats(format_choice formats) const {
   return changed;
 }
 
+extraction extraction::with_label_rules(std::uint32_t version) const {
+  extraction changed = *this;
+  changed.label_rules_ = version;
+  return changed;
+}
+
 std::shared_ptr<const extracted_field> extraction::find(std::string_view name) const {
   for (const auto& field : fields_) {
     if (field->name() == name) return field;

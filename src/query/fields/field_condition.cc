@@ -152,7 +152,8 @@ struct field_condition::parts {
 
   // Returns true if the field is the stream's service, and the condition matches its former name.
   bool fits_former_service(const record_origin& origin) const {
-    if (name.name() != service_name_label || !name.asks_labels()) return false;
+    const bool is_service = name.is_service_alias() || name.name() == service_name_label;
+    if (!is_service || !name.asks_labels()) return false;
     const std::string_view former = former_service_name(origin.topic, origin.labels);
     return !former.empty() && fits(former);
   }
@@ -227,6 +228,7 @@ result<field_condition> field_condition::make(std::string_view text, bool ignore
   p->negated = missing;
   drop_spaces(rest);
   if (rest.empty()) {
+    p->name.remove_alias();  // Otherwise, every line would have a service.
     p->find_needs(ignore_case);
     return field_condition(std::move(p));
   }
@@ -299,7 +301,9 @@ bool field_condition::words_in_any_case() const {
 bool field_condition::may_hold_unwritten(const record_origin& origin) const {
   if (origin.labels == nullptr || !name().asks_labels()) return false;
   if (name().format_for(origin.labels) != nullptr) return true;
-  if (!name().has_fallback(origin.labels)) return has_column(*origin.labels, name().name());
+  if (!name().has_fallback(origin.labels)) {
+    return has_column(*origin.labels, name().name()) || name().reads_stated_service(origin.labels);
+  }
   const std::optional<std::string_view> service = name().fallback(origin);
   return !service || fits(*service) || p_->fits_former_service(origin);
 }

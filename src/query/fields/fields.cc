@@ -137,6 +137,8 @@ field_name::field_name(std::string_view name, const extraction& extracted)
       pattern_(!extracted_ && name == pattern_field ? pattern_form::shown : pattern_form::none),
       labels_(!extracted_ && !topic_ && !is_pattern() && !name.starts_with(of_the_text)),
       text_(!topic_ && !derived_ && !name.starts_with(of_the_labels)),
+      may_be_alias_(!extracted_ && name == service_field),
+      label_rules_(extracted.label_rules()),
       formats_(extracted.formats()),
       allows_format_(labels_ && text_ && is_open_to_formats(name_, nullptr)),
       has_forced_format_(formats_.is_forced() && format_for(nullptr) != nullptr),
@@ -157,15 +159,29 @@ bool field_name::shares_formats_with(const field_name& other) const {
          std::ranges::equal(formats_.known().custom(), other.formats_.known().custom());
 }
 
+bool field_name::reads_stated_service(const label_set* labels) const {
+  if (!is_service_alias() || format_for(labels) != nullptr) return false;
+  if (labels == nullptr) return true;
+  if (labels->find(name_) != nullptr || has_column(*labels, name_)) return false;
+  return labels->find(service_name_label) == nullptr ||
+         is_yielding_label(*labels, service_name_label);
+}
+
 bool field_name::has_fallback(const label_set* labels) const {
   if (labels == nullptr || !labels_ || !text_ || level_) return false;
+  if (is_service_alias()) {
+    if (format_for(labels) != nullptr) return false;
+    if (has_column(*labels, service_name_label) && reads_stated_service(labels)) return false;
+  }
   return (is_service() || is_yielding_label(*labels, name_)) && !has_column(*labels, name_);
 }
 
 std::optional<std::string_view> field_name::fallback(const record_origin& origin) const {
   if (!has_fallback(origin.labels)) return std::nullopt;
   if (!is_service()) return *origin.labels->find(name_);
-  return derived_label(name_, origin.topic, origin.labels);
+  const std::string* const own = is_service_alias() ? origin.labels->find(name_) : nullptr;
+  if (own != nullptr) return *own;
+  return derived_label(service_name_label, origin.topic, origin.labels);
 }
 
 // Holds the current line, which is parsed only as far as needed.
@@ -337,6 +353,18 @@ field_values field_reader::find_stated(const field_name& name, const record_orig
 
 field_values field_reader::find_in_text(const field_name& name, const record_origin& origin,
                                         std::string_view text, bool& parsed) {
+  field_values found = find_by_own_name(name, origin, text, parsed);
+  if (!found.values.empty() || !name.is_service_alias()) return found;
+  static const field_name stated(service_name_label);
+  if (name.reads_stated_service(origin.labels))
+    found = find_by_own_name(stated, origin, text, parsed);
+  if (!found.values.empty()) return found;
+  // An object, as in {"service":{"name":"web"}}, has no value, so the fallback applies to it too.
+  return {origin.labels == nullptr ? truth::unknown : truth::no, {}};
+}
+
+field_values field_reader::find_by_own_name(const field_name& name, const record_origin& origin,
+                                            std::string_view text, bool& parsed) {
   b_->values.clear();
   if (name.is_pattern()) {
     parsed = false;

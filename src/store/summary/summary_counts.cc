@@ -73,6 +73,7 @@ bool summary_counter::add_row(const stream_kind& kind, const summary_selection& 
     if (!value) return false;
     const std::size_t before = groups_.size();
     if (*value == summary_selection::lacking) {
+      if (from_text && judge_.may_state_service(by_->asked()[i], some)) return false;
       groups_ += kind.groups[i];
     } else {
       append_values(groups_, {&page->values()[*value], 1});

@@ -85,6 +85,11 @@ const summary_page* summary_judge::page_of(std::string_view name) {
   return at->second.get();
 }
 
+bool summary_judge::may_state_service(const field_name& name, const summary_selection& lines) {
+  return name.is_service_alias() &&
+         lines.value_on(page_of(service_name_label)) != summary_selection::lacking;
+}
+
 truth summary_judge::holds(const stream_kind& kind, const summary_selection& lines) {
   if (kind.of.is == wanted::no) return truth::no;
   if (kind.opaque) return truth::unknown;
@@ -121,7 +126,8 @@ truth summary_judge::judge(std::size_t number, const stream_kind& kind,
   test& t = tests_[number];
   if (!t.page) t.page = t.condition != nullptr ? page_of(t.condition->name()) : nullptr;
   if (*t.page == nullptr) return truth::unknown;
-  const truth if_lacking = kind.if_lacking[number];
+  const truth if_lacking =
+      may_state_service(t.condition->name(), lines) ? truth::unknown : kind.if_lacking[number];
   if (const auto value = lines.value_on(*t.page))
     return *value == summary_selection::lacking ? if_lacking : t.of_value(*value);
   const summary_page::entry& entry = (*t.page)->of(lines.block);

@@ -237,6 +237,7 @@ export const noticesZh: Record<string, string> = {
   drop_cap_reached: "`oklog drop` 的规则 {name} 在最近 5 分钟内丢弃了超过 {rate} 的日志；`oklog labels` 可显示谁发送得最多",
   lines_dropped_by_rule: "丢弃规则 {subject} 丢弃了日志（{lines}）。要保留此类日志，请运行 `oklog drop remove {subject}`",
   drop_needs_upgrade: "这些节点运行旧版本，会保留所有日志，结果中也不会注明 `oklog drop` 的规则；请升级：{nodes}",
+  drop_earlier_service: "此规则首次保存时有节点运行 oklog 0.7.0 或更早版本，因此其中的 service 仅指同名的字段或标签；要包含 oklog 推断的服务，请改用 service_name",
   drop_rule_unreadable: "此版本无法读取 `oklog drop` 的规则 {name}，因此保留其日志；请升级此节点",
   format_unusable: "此节点无法使用日志格式 {name}（{reason}）。请用 `oklog formats add` 替换，或用 `oklog formats remove` 删除",
   keep_waits_for_upgrade: "这些节点升级后，`oklog keep` 的规则才会生效：{nodes}",
@@ -595,6 +596,7 @@ export const warningsZh: Record<string, string> = {
   no_such_label: "{text} 永远不会匹配，因为标签不可能有这样的名称和值",
   contradiction: "{text} 与 {other} 相矛盾，而日志必须同时满足两者",
   nothing_to_invert: "没有 -q 时，-invert 会排除所有日志",
+  earlier_service: "此规则首次保存时有节点运行 oklog 0.7.0 或更早版本，因此其中的 {text} 仅指同名的字段或标签；要包含 oklog 推断的服务，请改用 service_name",
   network_as_text: "{text} 按文字比较；如需匹配网段，请用 {other}",
   where_syntax: "条件 {text} 中运算符之后的内容被当作一个字面值；列表、通配符和网段请写在搜索中",
 };

@@ -16,6 +16,7 @@
 #include "oklog/base/text.h"
 #include "oklog/cluster/node_name.h"
 #include "oklog/http/url.h"
+#include "oklog/query/label_rules.h"
 #include "oklog/query/other_reading.h"
 #include "oklog/query/terminal.h"
 #include "oklog/query/warnings.h"
@@ -52,6 +53,30 @@ result<> check_nodes_follow(const drop::terms& what, const new_formats& formats)
       errc::invalid,
       "node " + formats.name_of(older.front()) +
           " runs an older version that does not support -above with -by. Upgrade all nodes first");
+}
+
+// Returns the parameters that decide which lines match, in a form that can be compared.
+parameters selection_of(const drop::terms& what) {
+  const auto q = drop::unbound_query_of(what);
+  parameters all = q ? to_parameters(*q) : parameters();
+  std::erase_if(all, is_label_rules_mark);
+  std::ranges::sort(all);
+  return all;
+}
+
+// A rule keeps its version of the label rules while its search and grouping stay the same. Returns
+// true if the rule depends on the version, but has to use the first one (rule K70).
+result<bool> choose_label_rules(drop::terms& what, const drop::period* before,
+                                const new_formats& formats) {
+  TRY_LET(const query q, drop::unbound_query_of(what));
+  if (!depends_on_label_rules(q, what.by)) return false;
+  if (before != nullptr && before->what.by == what.by &&
+      selection_of(before->what) == selection_of(what)) {
+    what.label_rules = before->what.label_rules;
+  } else if (formats.nobody_lacks(cluster::label_rules_format)) {
+    what.label_rules = current_label_rules;
+  }
+  return what.label_rules == 0;
 }
 
 // Adds the definitions of the log formats that the rule is to be previewed and saved with.
@@ -180,9 +205,14 @@ env::awaitable<result<>> drop_handlers::plan(const http::request& r, http::respo
   }
   CO_TRY_LET(drop::terms what, drop_terms_in(r));
   CO_TRY(check_nodes_follow(what, core.formats));
+  const auto saved = feature.rules().find(name);
+  const drop::period* const before =
+      saved != feature.rules().end() ? saved->second.current() : nullptr;
+  CO_TRY_LET(const bool has_earlier_meaning, choose_label_rules(what, before, core.formats));
   CO_TRY(co_await add_definitions(core, what));
   CO_TRY_LET(drop::plan planned, co_await preview_drop(core, what, out));
   CO_TRY(add_notes(name, planned));
+  if (has_earlier_meaning) planned.notes.push_back(make_notice("drop_earlier_service"));
   if (saves && (planned.objections.empty() || r.param("anyway") == "1")) {
     CO_TRY_LET(planned.since, co_await write(r, name, what));
   }
@@ -219,7 +249,7 @@ env::awaitable<result<wall_time>> drop_handlers::write(const http::request& by, 
     if (reads_fields && core.formats.nobody_lacks(cluster::drop_reading_format)) {
       what->reading =
           std::max(oldest_rules_for(selects), oldest_rules_for(field_name(what->by).name()));
-      if (may_be_inferred_service(field_name(what->by)))
+      if (may_be_inferred_service(drop::grouping_field_of(*what)))
         what->reading = std::max(what->reading, inferred_service_rules);
       if (!what->formats.empty()) what->reading = field_rules;
     }

@@ -82,7 +82,7 @@ struct change_lookup {
   // Returns the values of `field` in the alert's matching lines.
   env::awaitable<result<std::vector<std::string>>> values_of(std::string field) const {
     url_parameters asked{{"name", std::move(field)}, {"limit", "200"}};
-    CO_TRY_LET(const parameters question, api::read_question(rule.question));
+    CO_TRY_LET(const parameters question, api::read_question(api::with_label_rules(rule.question)));
     for (const auto& [name, value] : question) asked.push_back({name, value});
     for (const std::string& one : own_conditions()) asked.push_back({"where", one});
     if (!rule.list.empty()) asked.push_back({"list", rule.list});

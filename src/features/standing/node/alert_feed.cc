@@ -34,8 +34,10 @@ std::int64_t ms_of(duration d) {
 }
 
 // If the rule has no "by" field, the grouping is never used, so any field name works.
-grouping grouping_by(const std::string& field, const format_choice& formats = {}) {
-  auto by = grouping::make({field.empty() ? "host" : field}, extraction().with_formats(formats));
+grouping grouping_by(const std::string& field, const extraction& of_query = {}) {
+  const extraction fields =
+      extraction().with_formats(of_query.formats()).with_label_rules(of_query.label_rules());
+  auto by = grouping::make({field.empty() ? "host" : field}, fields);
   return std::move(by).value();
 }
 
@@ -233,7 +235,7 @@ env::awaitable<result<>> alert_feed::follow_once() {
   CO_TRY(co_await find_list());
   CO_TRY_LET(query q, api::parse_saved_query(evaluator_.rule().question, list_));
   CO_TRY(bind_formats(q, with_.lines.formats()));
-  by_ = grouping_by(evaluator_.rule().by, q.extracted.formats());
+  by_ = grouping_by(evaluator_.rule().by, q.extracted);
   const std::int64_t from = std::max<std::int64_t>(0, evaluator_.wants_from(now()));
   q.from = ulid::lowest(static_cast<std::uint64_t>(from));
   q.from_given = true;

@@ -31,7 +31,7 @@ std::string url_of_calc(const std::string& node, const standing::alert_rule& rul
         "&by=" + percent_encode(rule.by) + "&limit=" + std::to_string(standing::alerts_firing_max);
     if (rule.calc.min_lines) url += "&min_lines=" + std::to_string(*rule.calc.min_lines);
   }
-  return rule.question.empty() ? url : url + "&" + rule.question;
+  return url + "&" + api::with_label_rules(rule.question);
 }
 
 // Returns the age from which a match may leave the window before the next regular query. This is

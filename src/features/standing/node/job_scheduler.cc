@@ -467,7 +467,7 @@ env::awaitable<void> job_scheduler::guard_from_old_nodes() {
     if (guarded == version || !has_misreading_store(members_)) {
       co_await moved_.wait();
     } else {
-      const result<> marked = co_await mark_misread_jobs(documents_);
+      const result<> marked = co_await mark_misread_jobs(documents_, members_);
       if (marked) {
         guarded = version;
       } else {

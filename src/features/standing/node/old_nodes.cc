@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "features/standing/alert_rule.h"
+#include "features/standing/saved_meaning.h"
 #include "features/standing/transfer_rule.h"
 #include "oklog/api/saved_question.h"
 #include "oklog/base/json.h"
@@ -61,6 +62,22 @@ std::optional<std::string> marked_job(const document::title& of, std::string_vie
   return json_text(job);
 }
 
+// Such a job was saved while all nodes were upgraded, so this applies only after a downgrade.
+std::optional<std::string> marked_for_label_rules(const document::title&, std::string_view text) {
+  if (!standing::has_current_label_rules(text) || text.find(api::label_rules_only) != text.npos)
+    return std::nullopt;
+  ordered_json job = parse_ordered_json(text);
+  job["question"] = text_in(job, "question") + "&" + std::string(api::label_rules_only);
+  return json_text(job);
+}
+
+bool has_store_without(const membership& members, cluster::formats capability) {
+  return std::ranges::any_of(members.others(), [capability](const cluster::member& m) {
+    return in_service(m) && has_store(m.data.role) && cluster::documents_known_by(m.data) > 0 &&
+           !member_reads(m, capability);
+  });
+}
+
 }  // namespace
 
 // Old nodes already reject alerts on new patterns and alerts with a list, so these need no marker.
@@ -110,6 +127,8 @@ bool understands_job(const cluster::member& m, const document::title& of, std::s
       standing::needs_shares_or_hours(text)) {
     return false;
   }
+  if (!member_reads(m, cluster::label_rules_format) && standing::has_current_label_rules(text))
+    return false;
   if (!member_reads(m, cluster::log_formats_format) && names_log_format(text)) return false;
   if (!member_reads(m, cluster::documents_v2_format) && is_alert_on_shapes(of, text)) return false;
   return member_reads(m, cluster::search_format) || !is_misread_by_old_nodes(of, text);
@@ -120,15 +139,17 @@ bool knows_old_nodes(const cluster::member& m) {
 }
 
 bool has_misreading_store(const membership& members) {
-  return std::ranges::any_of(members.others(), [](const cluster::member& m) {
-    return in_service(m) && has_store(m.data.role) && cluster::documents_known_by(m.data) > 0 &&
-           !member_reads(m, cluster::search_format);
-  });
+  return has_store_without(members, cluster::label_rules_format);
 }
 
-env::awaitable<result<>> mark_misread_jobs(document_keeper& documents) {
-  CO_TRY(co_await documents.amend("alert", marked_job));
-  co_return co_await documents.amend("transfer", marked_job);
+env::awaitable<result<>> mark_misread_jobs(document_keeper& documents, const membership& members) {
+  for (const char* kind : {"alert", "transfer"}) {
+    if (has_store_without(members, cluster::search_format)) {
+      CO_TRY(co_await documents.amend(kind, marked_job));
+    }
+    CO_TRY(co_await documents.amend(kind, marked_for_label_rules));
+  }
+  co_return result<>{};
 }
 
 }  // namespace oklog::node

@@ -26,6 +26,6 @@ bool knows_old_nodes(const cluster::member& m);
 // Returns true if any store in service predates search=.
 bool has_misreading_store(const membership& members);
 // Marks all jobs that a store without search= would misinterpret. Errors: io, no_space, cancelled.
-env::awaitable<result<>> mark_misread_jobs(document_keeper& documents);
+env::awaitable<result<>> mark_misread_jobs(document_keeper& documents, const membership& members);
 
 }  // namespace oklog::node

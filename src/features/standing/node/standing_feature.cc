@@ -8,6 +8,7 @@
 #include "features/standing/node/search_check.h"
 #include "features/standing/node/transfer_job.h"
 #include "features/standing/receiver.h"
+#include "features/standing/saved_meaning.h"
 #include "node/erasures/erasure_keeper.h"
 #include "node/notices.h"
 #include "node/query/query_services.h"
@@ -107,6 +108,10 @@ void standing_feature::add_document_kinds() {
   for (const char* kind : {"alert", "transfer"}) {
     core_.documents.set_judge(kind, [this](const document::title& title, std::string text) {
       return check_job_references(core_, title.kind == "alert", std::move(text));
+    });
+    core_.documents.set_completion(kind, [&formats](std::string text, std::string_view before) {
+      const bool supported = formats.nobody_lacks(cluster::label_rules_format);
+      return standing::with_label_rules(std::move(text), before, supported);
     });
   }
   core_.documents.keep_state_if("alert", standing::watches_the_same);

@@ -29,7 +29,7 @@ std::string url_of_count(const std::string& node, const standing::alert_rule& ru
   // A rule's stream leaves out the audit topic, unless the rule names it.
   const auto asked = api::parse_saved_query(rule.question);
   if (asked && !std::ranges::binary_search(asked->topics, audit_topic)) url += "&audit=no";
-  return rule.question.empty() ? url : url + "&" + rule.question;
+  return url + "&" + api::with_label_rules(rule.question);
 }
 
 result<window_counts> read_counts(const std::string& body, bool by_field) {

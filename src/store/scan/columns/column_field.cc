@@ -76,6 +76,19 @@ result<> column_field::read_cut_lines(columns::reader& block, const field_name& 
   return add_named_columns();
 }
 
+result<bool> column_field::needs_service_names(columns::reader& block, const field_name& name) {
+  if (!name.is_service_alias()) return false;
+  TRY(read_cut_lines(block, name));
+  const bool has_objects = std::ranges::count(parts_, field_layout::no_value, &field_part::shape) > 0;
+  if (whole_ == no_column && !has_objects && is_valid_for(name.name(), block.rules())) {
+    TRY_LET(const bool is_everywhere, is_in_every_line());
+    if (is_everywhere) return false;
+  }
+  static const field_name stated(service_name_label);
+  TRY(read(block, stated));
+  return !parts_.empty();
+}
+
 void column_field::begin(columns::reader& block, const field_name& name) {
   block_ = &block;
   parts_.clear();

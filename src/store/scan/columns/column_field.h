@@ -52,6 +52,9 @@ class column_field {
   result<> read(columns::reader& block, const field_name& name);
   // Like read(), but ignores unsplit lines and wrapped lines. Do not use it for the level.
   result<> read_cut_lines(columns::reader& block, const field_name& name);
+  // Returns true if `name` is the alias `service`, and a line without that field may have a field
+  // `service_name`. The columns of `name` are then not enough. This overwrites parts().
+  result<bool> needs_service_names(columns::reader& block, const field_name& name);
 
   // The result is empty if no line has the field.
   std::span<const field_part> parts() const { return parts_; }

@@ -166,7 +166,11 @@ std::array<line_verdict, 3> line_selector::verdicts_for(const field_condition& c
 
 // A template block has no columns for fields, but its header may have the level of each line.
 result<bool> line_selector::can_test(columnar_block& block, const field_condition& condition) {
-  TRY_LET(const columns::reader* const reader, block.open_fields());
+  TRY_LET(columns::reader* const reader, block.open_fields());
+  if (reader != nullptr && condition.name().is_service_alias()) {
+    TRY_LET(const bool needs_names, column_field().needs_service_names(*reader, condition.name()));
+    return !needs_names;
+  }
   if (reader != nullptr || !condition.name().is_level()) return reader != nullptr;
   if (levels_.empty()) {
     TRY(block.read_header_levels(levels_));

@@ -73,7 +73,13 @@ class check_statistics final : public access_path {
     // An object exists without having a value, so the header does not list it.
     const bool name_alone = condition.text().find_first_of("=~<>") == std::string::npos;
     if (condition.negated() || name_alone || condition.name().is_computed()) return true;
-    const name_values* const found = values.find(condition.name().name());
+    return may_fit(condition, values, condition.name().name()) ||
+           (condition.name().is_service_alias() && may_fit(condition, values, service_name_label));
+  }
+
+  static bool may_fit(const field_condition& condition, const block_values& values,
+                      std::string_view name) {
+    const name_values* const found = values.find(name);
     if (found == nullptr) return !values.every_name();
     const auto fits = [&](const value_lines& v) { return condition.fits(v.value); };
     return found->values.empty() || std::ranges::any_of(found->values, fits);
@@ -85,7 +91,9 @@ class check_statistics final : public access_path {
                                     Condition condition) {
     std::vector<std::string_view> names;
     for (std::size_t i = 0; i < count; ++i) {
-      if ((asked >> i & 1) != 0) names.push_back(condition(i)->name().name());
+      if ((asked >> i & 1) == 0) continue;
+      names.push_back(condition(i)->name().name());
+      if (condition(i)->name().is_service_alias()) names.push_back(service_name_label);
     }
     if (names.empty()) return 0;
     const auto values = decode_values(head, names);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "oklog/query/calculation.h"
+#include "store/scan/columns/column_field.h"
 #include "store/scan/columns/column_values.h"
 #include "store/scan/paths/access_path.h"
 #include "store/scan/scan_ids.h"
@@ -162,6 +163,10 @@ result<bool> aggregate_columns::read_field(std::size_t name, columnar_block& blo
   if (decided < origins_.size()) {
     TRY_LET(columns::reader* const reader, block.open_fields());
     if (reader == nullptr) return false;
+    if (asked.is_service_alias()) {
+      TRY_LET(const bool needs_names, column_field().needs_service_names(*reader, asked));
+      if (needs_names) return false;
+    }
     const bool any_order = fields_.size() == 1 && spans_.size() == 1 && decided == 0 &&
                            !falls_back && !by_->sorting() &&
                            selected.lines.size() == selected.verdicts.size();

@@ -222,6 +222,11 @@ class count_values final : public access_path {
     // The counts do not show which streams the lines without the field belong to.
     if (falls_back && lacking > 0 && values->lines > 0)
       return decline(decline_reason::mixed_streams);
+    if (lacking > 0 && asked.is_service_alias()) {
+      value_summaries others;
+      const name_values* const stated = others.make(ref, head, service_name_label);
+      if (stated == nullptr || stated->lines > 0) return decline(decline_reason::needs_text);
+    }
     const std::uint32_t span = view.axis().bucket_of(ref.min.ms());
     found_.clear();
     found_.add_total(ref.topic, span, ref.records);
