@@ -10,6 +10,7 @@
 #include "oklog/api/route_list.h"
 #include "oklog/base/window.h"
 #include "oklog/http/url.h"
+#include "oklog/query/label_rules.h"
 #include "oklog/query/terminal.h"
 #include "oklog/record/topic.h"
 #include "oklog/segment/block.h"
@@ -56,6 +57,8 @@ env::awaitable<result<query>> read_records_query(const request& r, question_sett
                                                  bool follows) {
   CO_TRY_LET(parameters params, form_of_request(r));
   if (follows) params.insert(params.begin(), {"to", format(ulid_max)});
+  // The client may be an output from an earlier release, which names no version (rule K76).
+  if (!r.param(label_rules_parameter)) params.push_back(label_rules_mark(first_label_rules));
   CO_TRY_LET(query q, co_await read_listed_query(r, with, std::move(params)));
   CO_TRY(check_records_in_order(q, follows));
   co_return std::move(q);
@@ -150,6 +153,8 @@ std::vector<http::parameter> records_form(const query& q) {
     if (name != "limit" && name != "order") form.push_back({name, value});
   }
   if (q.limit != no_limit) form.push_back({"limit", std::to_string(q.limit)});
+  if (needs_label_rules(q))
+    form.push_back({std::string(label_rules_parameter), std::to_string(current_label_rules)});
   // Exclude the audit topic unless named, or a node's query would match its own audit entry.
   const bool named = std::binary_search(q.topics.begin(), q.topics.end(), audit_topic);
   if (!named && !q.without_audit) form.push_back({"audit", "no"});

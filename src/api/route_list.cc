@@ -30,7 +30,7 @@ constexpr route_entry for_searches[] = {
      "Counts matching lines over time."},
     {get, "/store/fields", read, stores,
      "from to bucket search case q regex i invert and not list topic where extract log_format "
-     "name by limit sample progress summary",
+     "name by limit sample internal progress summary",
      "Lists the fields of matching lines, or counts how often each value of one field occurs."},
     {get, "/store/calc", read, stores,
      "from to bucket search case q regex i invert and not list topic where extract log_format "

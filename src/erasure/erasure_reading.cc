@@ -28,7 +28,9 @@ parameters::value_type own_reading_mark(const parameters& question) {
   const bool has_formats = !definitions_in(question).empty();
   const std::uint32_t rules = q && !has_formats ? oldest_rules_for(*q) : field_rules;
   // The suffix stops the erasure on a node that would ignore the definitions (rule E21).
-  const char* const suffix = has_formats ? ".formats" : "";
+  std::string suffix = has_formats ? ".formats" : "";
+  // The same applies to a node that would ignore the version of the label rules (rule K76).
+  if (std::ranges::any_of(question, is_label_rules_mark)) suffix += ".labels";
   return {std::string(reading_parameter),
           "reading-" + std::to_string(rules) + "." + std::to_string(shape_rules) + suffix};
 }

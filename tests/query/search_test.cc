@@ -58,7 +58,7 @@ const std::vector<typed_search> sixty_searches{
      "level=error"},
     {"@http.status_code:500", {R"({"http":{"status_code":500}})"}, {"status_code=500"}},
     {"@duration:>100", {"duration=101"}, {"duration=100", "duration:>100"}},
-    {"-service:db", {"service=web", "plain"}, {"service=db", "x service:db"}, "", "app!=db"},
+    {"-service:db", {"service=web", "plain"}, {"service=db", "x service:db"}},
     {"host:web-1*", {"host=web-1", "host=web-17"}, {"host=web-2"}},
     {"status:(error OR warn)",
      {"status=warn", "status=error"},

@@ -135,7 +135,7 @@ env::awaitable<int> list_archive_fields(env::environment e, const query_options&
   q.order = output_order::descending;
   q.limit = sample_lines_max;
   q.labels = true;
-  field_sample sample(q.extracted.formats());
+  field_sample sample(q.extracted.formats(), o.table.internal_labels);
   const answer_taker keep{.records = [&sample](const record_view& r) { sample.add(r); }};
   const archive_answer answer = co_await a.search(q, keep, nullptr);
   const bool found = print_field_sample(o, sample, answer.covered, "newest");

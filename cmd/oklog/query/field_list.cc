@@ -100,6 +100,7 @@ http::client_request field_list_request(const query_session& s) {
                                     {"sample", std::to_string(sample_lines_max)},
                                     {"limit", std::to_string(common_values_shown)},
                                     {"summary", "1"}};
+  if (s.options.table.internal_labels) form.push_back({"internal", "1"});
   s.options.pattern.append_to(form);
   http::client_request request;
   request.method = http::method::get;
@@ -156,6 +157,8 @@ int run_fields(const std::vector<std::string>& args) {
           "[flags] [SEARCH] [FILE...]");
   declare_summary(f, o, "start of the time range, such as 5m, 14:03 or yesterday");
   declare_files(f, o);
+  f.add("internal", o.table.internal_labels,
+        "also list oklog's own labels, whose names begin with `oklog.`");
   f.add_formats(output, "output format: text, csv or json");
   f.add_positional(words);
   if (auto code = f.parse(args)) return *code;

@@ -32,6 +32,7 @@ struct table_flags {
   std::optional<pattern_order> patterns;  // set by `oklog patterns`
   bool changes = false;                   // set by `oklog changes`
   bool lists_fields = false;              // set by `oklog fields`
+  bool internal_labels = false;           // `oklog fields -internal`
 
   bool counts() const {
     return !top.empty() || !every.empty() || !calc.empty() || sightings || patterns;

@@ -37,6 +37,7 @@
 #include "oklog/http/client.h"
 #include "oklog/output/notify.h"
 #include "oklog/query/calculation.h"
+#include "oklog/query/label_rules.h"
 #include "oklog/query/line_groups.h"
 #include "oklog/query/terminal.h"
 
@@ -351,7 +352,7 @@ std::optional<int> read_receiver(const flags& f, const alert_options& o, standin
 // Lists the topics that the node added to a team's query, or returns "" if the query is unchanged.
 std::string topics_added(const std::string& sent, const std::string& saved) {
   const auto q = api::parse_saved_query(saved);
-  if (!q || saved == sent) return "";
+  if (!q || saved == sent || saved == api::with_label_rules(sent, current_label_rules)) return "";
   std::string text;
   for (const std::string& topic : q->topics)
     text.append(text.empty() ? "; topics: " : ", ") += topic;
@@ -387,8 +388,9 @@ env::awaitable<int> add_alert(http::client by, std::string node, std::string nam
   }
   const std::string by_field = rule.by.empty() ? "" : " for each " + rule.by;
   const auto stored = standing::parse_alert(written->is.text);
-  const std::string saved = stored ? stored->question : rule.question;
+  std::string saved = stored ? stored->question : rule.question;
   const std::string topics = topics_added(rule.question, saved);
+  saved = api::with_label_rules(std::move(saved));
   rule.question = saved;
   (void)write_out(as_json ? rule_json(*written)
                           : name + ": " + rule.condition() + by_field + restrictions_text(rule) +
@@ -436,6 +438,7 @@ std::string question_text(const standing::alert_rule& rule) {
   std::string text = rule.list.empty() ? "" : "list=" + rule.list.substr(0, 12);
   for (const auto& [name, value] : *asked) {
     if (name == "audit") continue;  // Rules exclude the audit topic by default.
+    if (name == label_rules_parameter) continue;
     if (!text.empty()) text += ' ';
     text.append(name).append("=").append(value);
   }

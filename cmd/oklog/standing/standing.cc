@@ -51,6 +51,8 @@ int say_failed(const error& e) {
 
 std::string question_shown(const standing::transfer_rule& rule) {
   std::string question = rule.question;
+  const std::string mark = api::with_label_rules("", current_label_rules);
+  if (question.ends_with("&" + mark)) question.resize(question.size() - mark.size() - 1);
   if (!rule.list.empty())
     question += (question.empty() ? "list=" : "&list=") + rule.list.substr(0, 12);
   const auto decoded = percent_decode(question);

@@ -23,6 +23,7 @@
 #include "oklog/env/fs.h"
 #include "oklog/env/real.h"
 #include "oklog/env/task_group.h"
+#include "oklog/query/label_rules.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -30,6 +31,8 @@ namespace {
 
 constexpr const char* no_state = "none";
 constexpr const char* begin_name = "BEGIN";  // This file holds the start time in Unix milliseconds.
+// Progress without this file was saved under the first version of the label rules (rule K76).
+constexpr const char* label_rules_name = "LABEL_RULES";
 // With -to, the user is waiting, so the command fails once the node has been down for this long.
 constexpr duration node_patience = std::chrono::minutes(1);
 
@@ -89,7 +92,7 @@ result<std::uint64_t> settle_begin(env::filesystem& fs, const std::string& direc
 bool is_progress_file(std::string_view name) {
   constexpr std::string_view journal = "notes.";
   if (name.ends_with(".tmp")) name.remove_suffix(4);
-  return name == begin_name ||
+  return name == begin_name || name == label_rules_name ||
          (name.starts_with(journal) && parse_number<std::uint64_t>(name.substr(journal.size())));
 }
 
@@ -105,6 +108,19 @@ result<> forget_transfer(env::filesystem& fs, const std::string& directory) {
     }
   }
   return fs.sync_dir(directory);
+}
+
+// Returns true if an earlier release saved the progress. Otherwise, it marks the directory.
+result<bool> settle_label_rules(env::filesystem& fs, const std::string& directory) {
+  TRY(fs.make_dirs(directory));
+  TRY_LET(const auto files, fs.list(directory));
+  if (std::ranges::count(files, label_rules_name, &env::dir_entry::name) > 0) return false;
+  const auto is_progress = [](const env::dir_entry& e) {
+    return is_progress_file(e.name) && !e.name.ends_with(".tmp");
+  };
+  if (std::ranges::any_of(files, is_progress)) return true;
+  TRY(env::write_file(fs, directory, label_rules_name, std::to_string(current_label_rules) + "\n"));
+  return false;
 }
 
 int complain_of_transfer(const std::string& why, int code = exit_error) {
@@ -265,6 +281,19 @@ int run_in_foreground(const flags& f, transfer_options& o, node::transfer_config
   if (!c.directory.empty()) {
     const auto forgotten = o.again ? forget_transfer(world.env().fs, c.directory) : result<>{};
     if (!forgotten) return complain_of_transfer(forgotten.error().what);
+    const auto is_earlier = settle_label_rules(world.env().fs, c.directory);
+    if (!is_earlier) return complain_of_transfer(is_earlier.error().what);
+    if (*is_earlier && needs_label_rules(c.question)) {
+      parameters asked = to_parameters(c.question);
+      asked.push_back(label_rules_mark(first_label_rules));
+      auto earlier = parse_query_like(c.question, asked, c.question.list);
+      if (!earlier) return complain_of_transfer(earlier.error().what);
+      c.question = std::move(*earlier);
+      (void)complain_of_transfer(
+          "warning: \"service\" means only a field or label with that name, because this output "
+          "was started with oklog 0.7.0 or earlier. To include the services that oklog derives, "
+          "use service_name instead");
+    }
   }
   const bool ends = c.to_ms.has_value();
   if (!c.directory.empty() && !ends) {

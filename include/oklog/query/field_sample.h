@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "oklog/query/coverage.h"
@@ -20,10 +21,18 @@ inline constexpr std::uint64_t sample_lines_max = 10'000;
 inline constexpr std::size_t sampled_names_max = 1000;
 inline constexpr std::size_t sampled_values_max = 1000;
 
+// Returns true for a label that oklog sets for its own use. Lists and hints omit it by default.
+inline bool is_internal_label(std::string_view name) {
+  return name.starts_with("oklog.");
+}
+
 class field_sample {
  public:
-  explicit field_sample(const format_choice& formats = {})
-      : formats_(formats), level_("level", extraction().with_formats(formats)) {}
+  explicit field_sample(const format_choice& formats = {}, bool lists_internal_labels = false)
+      : formats_(formats),
+        level_("level", extraction().with_formats(formats)),
+        service_(service_field, extraction().with_formats(formats)),
+        lists_internal_labels_(lists_internal_labels) {}
 
   // Adds the record's fields, and also its labels if they are known.
   void add(const record_view& r);
@@ -31,7 +40,8 @@ class field_sample {
 
   // Returns {"fields":[{"name":"status","type":"number","lines":N,"values":[{"value":"200",
   // "lines":N}, ...]}, ...],"sample":{"lines":N,"of":N},"coverage":{...}}. The most common fields
-  // come first. `of` is the requested number of lines.
+  // come first. `of` is the requested number of lines. The entry for `service` has "derived":true
+  // if all of its values come from `service_name`.
   std::string to_json(const coverage& c, std::uint64_t of, std::size_t values_max) const;
 
  private:
@@ -48,6 +58,9 @@ class field_sample {
 
   const format_choice formats_;
   const field_name level_;
+  const field_name service_;
+  const bool lists_internal_labels_;
+  bool has_own_service_ = false;  // True if some line has a field or label called `service`.
   field_reader reader_;
   bool omitted_ = false;  // If true, some names were omitted because of the limits.
   std::map<std::string, seen, std::less<>> names_;

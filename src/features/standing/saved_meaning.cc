@@ -34,7 +34,8 @@ std::string with_label_rules(std::string text, std::string_view before, bool all
   if (!job_depends_on_label_rules(job)) return text;
   if (!has_current_label_rules(before)) {
     const json earlier = parse_json(before);
-    const bool continues = job_depends_on_label_rules(earlier) && only_settings_differ(earlier, job);
+    const bool continues =
+        job_depends_on_label_rules(earlier) && only_settings_differ(earlier, job);
     if (continues || !all_nodes_support) return text;
   }
   ordered_json marked = parse_ordered_json(text);

@@ -1,4 +1,4 @@
-// Records in an alert or a managed output which version of the label rules it uses (rule K70). This
+// Records in an alert or a managed output which version of the label rules it uses (rule K76). This
 // code does no I/O.
 #pragma once
 

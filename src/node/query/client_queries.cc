@@ -277,7 +277,7 @@ env::awaitable<void> client_queries::answer_fields(query q, std::uint64_t sample
   }
   const auto matches = matches_.read(q, match_form(), pass->bytes());
   co_await matches->open();
-  field_sample fields(q.extracted.formats());
+  field_sample fields(q.extracted.formats(), q.internal_labels);
   const match_source::taker take = [&] {
     matches->take_records([&](const record_view& r) {
       fields.add(r);

@@ -82,8 +82,8 @@ void field_sample::add(const record_view& r) {
   const std::span<const text_field> fields = reader_.all(r.text, labels, formats_);
   if (labels != nullptr && is_stored) {
     for (const label& l : labels->all()) {
-      if (l.name == level_.name() || l.name == yielding_names_label) continue;
-      if (l.name == inferred_service_label) continue;  // It is shown as `service_name`.
+      if (l.name == level_.name()) continue;
+      if (is_internal_label(l.name) && !lists_internal_labels_) continue;
       const bool yields = is_yielding_label(*labels, l.name) &&
                           std::ranges::count(fields, l.name, &text_field::name) > 0;
       if (!yields) add(l.name, l.value, field_type::text);
@@ -99,6 +99,14 @@ void field_sample::add(const record_view& r) {
                            (labels != nullptr && labels->find(f.name) != nullptr &&
                             !is_yielding_label(*labels, f.name));
     if (!of_stream) add(f.name, f.value, f.type);
+  }
+  const auto own = names_.find(service_field);
+  if (own != names_.end() && own->second.last_line == lines_) {
+    has_own_service_ = true;
+    return;
+  }
+  for (const std::string_view service : reader_.find(service_, origin, r.text).values) {
+    add(service_field, service, field_type::text);
   }
 }
 
@@ -120,6 +128,7 @@ std::string field_sample::to_json(const coverage& c, std::uint64_t of,
                       {"lines", name->second.lines},
                       {"values", std::move(values)}});
     if (!name->second.unit.empty()) fields.back()["unit"] = name->second.unit;
+    if (name->first == service_field && !has_own_service_) fields.back()["derived"] = true;
   }
   ordered_json j;
   j["fields"] = std::move(fields);

@@ -240,7 +240,8 @@ std::string_view group_reader::stand_in(std::string_view text, const record_orig
   std::uint32_t arrays = 0;
   for (std::size_t i = 0; i < by_.of_text_.size(); ++i) {
     const field_name& asked = by_.asked_[i];
-    const bool needs_labels = asked.is_service_alias() || asked.format_for(origin.labels) != nullptr;
+    const bool needs_labels =
+        asked.is_service_alias() || asked.format_for(origin.labels) != nullptr;
     const field_name& name =
         needs_labels || (columns && !asked.is_pattern()) ? asked : by_.of_text_[i];
     const auto values =

@@ -58,7 +58,10 @@ some_lines evidence::any_lines() {
 }
 
 const probe_result& evidence::lines_with(const std::string& field) {
-  return probe({{"search", term_of_condition({field, "", ""})}}, lines_for_values);
+  // The bare name `service` would miss the lines whose value comes from `service_name`.
+  const auto has_field =
+      field == service_field ? condition_text{field, "~", "^"} : condition_text{field, "", ""};
+  return probe({{"search", term_of_condition(has_field)}}, lines_for_values);
 }
 
 some_lines evidence::sample(const std::string& search, parameters beside) {

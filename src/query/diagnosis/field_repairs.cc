@@ -64,7 +64,9 @@ std::multimap<nearness, std::string> names_near(const search_term& condition, so
   const bool telling =
       wanted.size() > 2 && !quantity_of(wanted) && wanted != "true" && wanted != "false";
   std::map<std::string, nearness, std::less<>> names;
+  const bool wants_internal = typed.starts_with("oklog");
   const auto add = [&](std::string_view name, std::string_view value) {
+    if (is_internal_label(name) && !wants_internal) return;
     auto at = names.find(name);
     if (at == names.end()) {
       if (names.size() == sampled_names_max) return;
@@ -74,8 +76,13 @@ std::multimap<nearness, std::string> names_near(const search_term& condition, so
   };
   for (const std::string& name : label_names) add(name, "");
   field_reader reader;
+  const field_name service = field_in(lines, std::string(service_field));
   for (const probed_line& line : lines) {
     if (!line.topic.empty()) add("topic", line.topic);
+    for (const std::string_view value :
+         reader.find(service, {line.topic, line.labels.get()}, line.text).values) {
+      add(service_field, value);
+    }
     // A line with many fields, such as a settings dump, must leave room for other lines' names.
     const std::size_t its_limit = (names.size() + sampled_names_max) / 2;
     for (const text_field& f : reader.all(line.text, line.labels.get(), line.formats)) {
@@ -221,7 +228,6 @@ std::vector<std::string> similar_names(const std::string& typed, some_lines line
   const std::string folded = fold_ascii(field_name(typed).name());
   std::vector<std::tuple<nearness, std::size_t, std::string>> ranked;
   for (const auto& [how, name] : names_near(term, lines, {std::string(service_name_label)})) {
-    if (name == inferred_service_label) continue;  // Users know it as `service_name`.
     const std::string other = fold_ascii(name);
     const bool shares_start = std::min(folded.size(), other.size()) > 2 &&
                               (other.starts_with(folded) || folded.starts_with(other));
@@ -240,8 +246,9 @@ repairs repairs_by_label(const std::string& word, const probed_line& line) {
   if (line.labels) all = line.labels->all();
   all.push_back({"topic", line.topic});
   repairs out;
-  for (const label& l : all) {
-    if (fold_ascii(l.value) != fold_ascii(word)) continue;
+  for (label& l : all) {
+    if (l.name == inferred_service_label) l.name = service_field;
+    if (is_internal_label(l.name) || fold_ascii(l.value) != fold_ascii(word)) continue;
     out.push_back({{reason("label_value", {{"value", l.value}, {"name", l.name}})},
                    term_of_condition({l.name, "=", l.value})});
   }

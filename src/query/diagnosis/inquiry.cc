@@ -8,6 +8,7 @@
 #include "oklog/base/ascii.h"
 #include "oklog/base/percent.h"
 #include "oklog/base/text.h"
+#include "oklog/query/field_sample.h"
 #include "oklog/query/line_groups.h"
 #include "oklog/record/pushed_labels.h"
 #include "query/diagnosis/evidence.h"
@@ -367,6 +368,7 @@ class examiner {
     std::string any;
     std::size_t tests = 0;
     for (const std::string& name : known_.label_names()) {
+      if (is_internal_label(name) && name != inferred_service_label) continue;
       const std::string term =
           term_of_condition({name == "topic" ? name : "label." + name, "=", value});
       if (++tests > search_tests_max || any.size() + term.size() > search_bytes_max / 2) break;

@@ -14,12 +14,11 @@ namespace oklog::grammar {
 namespace {
 
 // Maps the label and field names of other products to oklog's names.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 9> foreign_names{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 8> foreign_names{{
     {"site", "host"},
     {"hostname", "host"},
     {"host.name", "host"},
     {"program", "app"},
-    {"service", "app"},
     {"severity", "level"},
     {"priority", "level"},
     {"log.level", "level"},

@@ -49,7 +49,7 @@ class summary_judge {
   // Returns null if there is no summary information about the field.
   const summary_page* page_of(const field_name& name);
   const summary_page* page_of(std::string_view name);
-  // Returns true if `name` is the alias `service`, and these lines may have a field `service_name`.
+  // Returns true if `name` is the alias `service`, and the lines may have a field `service_name`.
   bool may_state_service(const field_name& name, const summary_selection& lines);
   // Returns the pages that have been needed so far.
   const std::vector<const summary_page*>& pages() const { return pages_; }

@@ -65,7 +65,7 @@ parameters selection_of(const drop::terms& what) {
 }
 
 // A rule keeps its version of the label rules while its search and grouping stay the same. Returns
-// true if the rule depends on the version, but has to use the first one (rule K70).
+// true if the rule depends on the version, but has to use the first one (rule K76).
 result<bool> choose_label_rules(drop::terms& what, const drop::period* before,
                                 const new_formats& formats) {
   TRY_LET(const query q, drop::unbound_query_of(what));

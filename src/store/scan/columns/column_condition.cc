@@ -99,8 +99,10 @@ column_condition::part_fit column_condition::test_part(const field_part& part,
                                                        const field_condition& condition) {
   if (part.shape == field_layout::coded) return test_codes(part, condition);
   if (any_value_fits(condition)) return std::optional(field_fit::fits);
-  if (part.shape == field_layout::no_value)
-    return std::optional(condition.name().is_service_alias() ? field_fit::absent : field_fit::other);
+  if (part.shape == field_layout::no_value) {
+    const bool falls_back = condition.name().is_service_alias();
+    return std::optional(falls_back ? field_fit::absent : field_fit::other);
+  }
   if (part.shape == field_layout::integers) return test_integers(part, condition);
   std::ranges::transform(field_.texts(part), items_.begin(),
                          [&](std::string_view text) { return fit_if(condition.fits(text)); });

@@ -79,7 +79,8 @@ result<> column_field::read_cut_lines(columns::reader& block, const field_name& 
 result<bool> column_field::needs_service_names(columns::reader& block, const field_name& name) {
   if (!name.is_service_alias()) return false;
   TRY(read_cut_lines(block, name));
-  const bool has_objects = std::ranges::count(parts_, field_layout::no_value, &field_part::shape) > 0;
+  const bool has_objects =
+      std::ranges::count(parts_, field_layout::no_value, &field_part::shape) > 0;
   if (whole_ == no_column && !has_objects && is_valid_for(name.name(), block.rules())) {
     TRY_LET(const bool is_everywhere, is_in_every_line());
     if (is_everywhere) return false;
