@@ -317,7 +317,9 @@ parameters question_to_save(const erasure_request& request) {
   parameters question = request.question;
   for (const std::string& one : request.definitions)
     question.emplace_back(definition_parameter, one);
-  if (needs_label_rules(request.asked)) question.push_back(label_rules_mark(current_label_rules));
+  const bool reads_origins = request.may_have_origins && should_save_label_rules(request.asked);
+  if (reads_origins || needs_label_rules(request.asked))
+    question.push_back(label_rules_mark(current_label_rules));
   return with_reading_mark(std::move(question));
 }
 

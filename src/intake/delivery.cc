@@ -29,6 +29,24 @@ bool label_stands_for(std::string_view name, const std::string& wanted) {
          (name.starts_with("k8s.") && name == "k8s." + wanted + ".name");
 }
 
+// Containers and OpenTelemetry resources already have labels that name their service.
+pushed_origin origin_in_tag(const label_set& labels) {
+  const std::string* const tag = labels.find("tag");
+  if (tag == nullptr || labels.find("container") != nullptr || has_otlp_labels(labels.all())) {
+    return {};
+  }
+  return {*tag, *tag};
+}
+
+// Applies the masks that would apply to labels from the sender.
+pushed_origin masked_origin(const text_filter* filter, const pushed_origin& origin) {
+  if (filter == nullptr) return origin;
+  std::vector<label> both{{std::string(source_label), origin.source},
+                          {std::string(inferred_service_label), origin.service}};
+  filter_labels(*filter, both);
+  return {both[0].value, both[1].value};
+}
+
 }  // namespace
 
 delivery::delivery(delivery_options terms, std::string_view body)
@@ -64,7 +82,11 @@ std::string delivery::topic_of(const std::vector<label>& labels) const {
   return values.empty() && !terms_.topic.empty() ? terms_.topic : terms_.topics->expand(values);
 }
 
-std::uint32_t delivery::open_stream(std::vector<label> labels) {
+bool delivery::may_have_origin(std::uint64_t ns) const {
+  return terms_.origins_since_ms && (ns == 0 || ns / ns_per_ms >= *terms_.origins_since_ms);
+}
+
+std::uint32_t delivery::open_stream(std::vector<label> labels, const pushed_origin& origin) {
   std::vector<label> all = std::move(labels);
   all.insert(all.begin(), terms_.labels.begin(), terms_.labels.end());
   if (terms_.signature) {
@@ -79,6 +101,10 @@ std::uint32_t delivery::open_stream(std::vector<label> labels) {
   if (terms_.filter != nullptr) filter_labels(*terms_.filter, all);
   label_set set(std::move(all));
   for (const std::string& cut : set.cut_names()) note_cut_label(cut);
+  if (!origin.source.empty()) {
+    set = with_origin(std::move(set), masked_origin(terms_.filter, origin));
+    has_origin_streams_ = true;
+  }
   std::string identity;
   identity.reserve(usual_identity_bytes);
   append_part(identity, terms_.sender);
@@ -97,6 +123,7 @@ std::uint32_t delivery::open_stream(std::vector<label> labels) {
   s.sequential = xxh3_64(name, terms_.salt) & ulid::stream_max;
   s.since_ms = terms_.since_ms;
   if (terms_.topic_since_ms) s.since_ms = std::max(s.since_ms, terms_.topic_since_ms(s.topic));
+  if (has_tag_origins_) set = with_origin(set, origin_in_tag(set));
   s.labels = std::make_shared<const label_set>(std::move(set));
   streams_.push_back(std::move(s));
   return n;

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "intake/date_fields.h"
+#include "intake/document_origin.h"
 #include "intake/json_body.h"
 #include "intake/visitor_host.h"
 #include "oklog/base/text.h"
@@ -28,6 +29,9 @@ std::size_t rank_of(const std::array<std::string_view, N>& names, std::string_vi
   return rank;
 }
 
+// Beyond this many streams in one request, further origins are not added.
+constexpr std::size_t origin_streams_max = 4096;
+
 class document_taker {
  public:
   explicit document_taker(delivery& to) : to_(to) {}
@@ -41,7 +45,9 @@ class document_taker {
     look_up();
     // A ULID indicates another oklog cluster, which may resend the document from any node.
     const bool any_sender = id.size() == ulid::text_size && parse_ulid(id);
-    to_.go_on_in(stream_of(index, any_sender));
+    const bool has_origin =
+        !any_sender && to_.may_have_origin(ns_) && streams_.size() < origin_streams_max;
+    to_.go_on_in(stream_of(index, any_sender, has_origin ? find_origin(json_) : stated_origin()));
     to_.add(text, ns_, id);
     return {};
   }
@@ -84,8 +90,9 @@ class document_taker {
   }
 
   // Streams are cached, because documents from several hosts are often interleaved.
-  std::uint32_t stream_of(std::string_view index, bool any_sender) {
+  std::uint32_t stream_of(std::string_view index, bool any_sender, const stated_origin& origin) {
     place_.assign(index).append(1, any_sender ? '\1' : '\0').append(host_);
+    place_.append(1, '\0').append(origin.path).append(1, '\0').append(origin.service);
     const auto known = streams_.find(place_);
     if (known != streams_.end()) return known->second;
     std::vector<label> labels;
@@ -94,7 +101,7 @@ class document_taker {
     if (!host_.empty() || any_sender) {
       labels.push_back({std::string(host_label), std::string(host_)});
     }
-    const std::uint32_t stream = to_.open_stream(std::move(labels));
+    const std::uint32_t stream = to_.open_stream(std::move(labels), complete_origin(origin));
     streams_.emplace(place_, stream);
     return stream;
   }
@@ -103,7 +110,7 @@ class document_taker {
   json_body json_;
   std::uint64_t ns_ = 0;
   std::string_view host_;
-  std::string place_;                             // The cache key, made of index and host.
+  std::string place_;                             // The cache key, made of index, host and origin.
   std::map<std::string, std::uint32_t> streams_;  // Keyed like `place_`.
 };
 

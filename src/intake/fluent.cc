@@ -412,6 +412,7 @@ result<fluent_message> read_fluent(std::string_view message) {
 }
 
 void add_parts(std::vector<fluent_line> lines, delivery& to) {
+  to.use_tags_as_origins();
   for (fluent_line& l : lines) {
     if (!l.fields.empty()) l.text = with_fields(l.text, l.fields);
     to.set_labels(std::move(l.labels));

@@ -29,7 +29,7 @@ constexpr std::array retried_errors{
 // A stream ID changes whenever an agent restarts, so it is used only for lines without labels.
 std::uint64_t hash_of_source(const record_view& r) {
   if (r.labels == nullptr || (*r.labels)->empty()) return xxh3_64("", r.id.stream());
-  const label_set& labels = **r.labels;
+  const label_set& labels = (*r.labels)->as_sent();
   const std::string* const host = labels.find(host_label);
   const std::string* const source = labels.find(source_label);
   if (host != nullptr && source != nullptr) return xxh3_64(*source, xxh3_64(*host));

@@ -101,7 +101,7 @@ class loki_writer {
 loki_writer::stream loki_writer::stream_of(const record_view& r) const {
   loki_labels sent;
   if (r.labels != nullptr && *r.labels) {
-    for (const label& l : (*r.labels)->all()) sent.emplace(loki_name(l.name), l.value);
+    for (const label& l : (*r.labels)->as_sent().all()) sent.emplace(loki_name(l.name), l.value);
   }
   sent.insert_or_assign("topic", std::string(r.topic));
   const loki_labels all = sent;

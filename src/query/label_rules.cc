@@ -14,13 +14,26 @@ bool is_label_rules_mark(const parameters::value_type& parameter) {
   return parameter.first == label_rules_parameter;
 }
 
-bool depends_on_label_rules(const query& q, const std::string& by, std::string_view calc) {
-  if (std::ranges::any_of(q.where.fields(), &field_name::depends_on_label_rules)) return true;
+std::vector<field_name> fields_read_by(const query& q, const std::string& by,
+                                       std::string_view calc) {
+  std::vector<field_name> names;
+  for (const field_name* name : q.where.fields()) names.push_back(*name);
   const auto counted =
       count_question::make(by.empty() ? std::vector<std::string>() : std::vector{by}, q.extracted,
                            calc.empty() ? std::nullopt : std::optional(calc));
-  return counted && counted->fields &&
-         std::ranges::any_of(counted->fields->asked(), &field_name::depends_on_label_rules);
+  if (!counted || !counted->fields) return names;
+  for (const field_name& name : counted->fields->asked()) names.push_back(name);
+  return names;
+}
+
+bool depends_on_label_rules(const query& q, const std::string& by, std::string_view calc) {
+  return std::ranges::any_of(fields_read_by(q, by, calc), &field_name::depends_on_label_rules);
+}
+
+bool should_save_label_rules(const query& q, const std::string& by, std::string_view calc) {
+  return std::ranges::any_of(fields_read_by(q, by, calc), [](const field_name& name) {
+    return name.depends_on_label_rules() || name.depends_on_origin();
+  });
 }
 
 bool needs_label_rules(const query& q) {

@@ -4,6 +4,7 @@
 
 #include "oklog/base/text.h"
 #include "oklog/base/utf8.h"
+#include "oklog/record/pushed_labels.h"
 
 namespace oklog {
 namespace {
@@ -90,6 +91,10 @@ label_set::label_set(std::vector<label> from, label_cuts* cuts) {
     std::sort(labels_.begin(), labels_.end(), by_name);
   }
   if (cuts != nullptr) *cuts = counted;
+  if (!is_yielding_label(*this, source_label)) return;
+  std::vector<label> sent = labels_;
+  std::erase_if(sent, [](const label& l) { return is_origin_name(l.name); });
+  as_sent_ = std::make_shared<const label_set>(std::move(sent));
 }
 
 label_set::label_set(std::vector<label> from, const std::vector<std::string>& cut_earlier)

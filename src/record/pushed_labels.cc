@@ -72,6 +72,24 @@ void add_inferred_service(std::vector<label>& labels, std::string_view service) 
   }
 }
 
+bool is_origin_name(std::string_view name) {
+  return name == source_label || name == inferred_service_label || name == yielding_names_label;
+}
+
+label_set with_origin(label_set labels, const pushed_origin& origin) {
+  if (origin.source.empty() || std::ranges::any_of(labels.all(), is_origin_name, &label::name)) {
+    return labels;
+  }
+  std::vector<label> all{{std::string(source_label), origin.source}};
+  mark_as_yielding(all);
+  if (labels.find("app") == nullptr) add_inferred_service(all, origin.service);
+  all.insert(all.end(), labels.all().begin(), labels.all().end());
+  label_cuts cuts;
+  label_set extended(std::move(all), &cuts);
+  if (cuts.any()) return labels;
+  return extended;
+}
+
 bool is_scope_label(std::span<const label> labels, std::string_view name) {
   return name.starts_with("otel.scope.") || is_listed_in(labels, scope_attributes_label, name);
 }

@@ -265,7 +265,8 @@ bool data_directory::is_housekeeping(const std::string& name) {
                            "columns.json",   "keep.json",        "bucket-cache",
                            "sweep",          "erasures",         "lists",
                            "cases",          "issuer-keys.json", "dropped.json",
-                           "size-trash",     "losses.json",      "senders.json"}) {
+                           "size-trash",     "losses.json",      "senders.json",
+                           "origins-since"}) {
     // With what an interrupted write left of it.
     if (name == ours || name == std::string(ours) + ".tmp") return true;
   }

@@ -102,10 +102,7 @@ env::awaitable<result<>> process::impl::open() {
   }
   formats_ = std::make_unique<new_formats>(env_, members_, storer_ ? &storer_->roster() : nullptr,
                                            new_formats::directories{queue, kept});
-  formats_->on_begin([this](cluster::formats all) { gossip_.set_in_force(all); });
-  if (ingester_) ingester_->labels().follow([this] { return formats_->not_yet(); });
-  if (inlet_)
-    inlet_->follow([this] { return formats_->nobody_lacks(cluster::exact_pushes_format); });
+  follow_formats();
   co_await open_columns();
   co_await find_denied_files();
   co_await disk_.look();
@@ -126,6 +123,19 @@ env::awaitable<result<>> process::impl::open() {
     CO_TRY(co_await f->open());
   }
   co_return co_await authorizer_.open();
+}
+
+void process::impl::follow_formats() {
+  formats_->on_begin([this](cluster::formats all) {
+    gossip_.set_in_force(all);
+    if (inlet_) inlet_->origins().update();
+  });
+  if (ingester_) ingester_->labels().follow([this] { return formats_->not_yet(); });
+  if (inlet_) {
+    inlet_->follow([this] { return formats_->nobody_lacks(cluster::exact_pushes_format); });
+    inlet_->origins().follow(
+        [this] { return formats_->nobody_lacks(cluster::label_rules_format); });
+  }
 }
 
 env::awaitable<result<>> process::impl::open_documents(std::string home) {

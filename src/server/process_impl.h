@@ -100,6 +100,7 @@ class process::impl {
   env::awaitable<result<>> open_erasures(std::string home);
   env::awaitable<void> open_columns();
   env::awaitable<void> find_denied_files();
+  void follow_formats();
   env::awaitable<result<>> open_documents(std::string home);
   void note_tls_failure(const env::tls_failure& failure);
   env::awaitable<result<>> open_lists(std::string home);

@@ -1,5 +1,5 @@
 // Tests the names that files get from their format, directory and undated name.
-#include "oklog/input/service_names.h"
+#include "oklog/query/formats/service_names.h"
 
 #include <catch2/catch.hpp>
 

@@ -11,10 +11,10 @@
 #include "input/file/entry_starts.h"
 #include "oklog/base/json.h"
 #include "oklog/base/text.h"
-#include "oklog/input/service_names.h"
 #include "oklog/intake/event_time.h"
 #include "oklog/query/fields.h"
 #include "oklog/query/formats/format_recognizer.h"
+#include "oklog/query/formats/service_names.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -215,7 +215,7 @@ result<int> run_format_trial(env::environment env, const format_trial& trial) {
   }
   ordered_json summary{{"format", nullptr}, {"lines", totals.lines}};
   if (chosen) summary["format"] = chosen->name();
-  const std::string service = input::service_of_file(source, chosen.get());
+  const std::string service = service_of_file(source, chosen.get());
   if (!service.empty()) summary["service"] = service;
   summary["lines_not_fitting"] = totals.misfit_lines;
   (void)write_out(trial.json ? "]," + json_text(summary).substr(1) + "\n"

@@ -5,9 +5,9 @@
 #include "oklog/base/text.h"
 #include "oklog/input/journal.h"
 #include "oklog/input/journal_words.h"
-#include "oklog/input/service_names.h"
 #include "oklog/query/derived_labels.h"
 #include "oklog/query/field_condition.h"
+#include "oklog/query/formats/service_names.h"
 #include "oklog/query/level.h"
 #include "oklog/query/terminal.h"
 #include "oklog/record/pushed_labels.h"
@@ -57,7 +57,7 @@ std::string label_term(std::string_view name, const std::string& regex) {
 std::string files_of_units(const std::vector<std::string>& units) {
   std::vector<std::string> programs;
   for (const std::string& unit : units) {
-    for (const std::string& name : input::file_services_of_unit(unit)) {
+    for (const std::string& name : file_services_of_unit(unit)) {
       programs.push_back(glob_regex(name));
     }
   }

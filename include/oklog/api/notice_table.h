@@ -553,6 +553,23 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "this node cannot use the log format {name} ({reason}). Replace the format with `oklog "
      "formats "
      "add`, or remove it with `oklog formats remove`"},
+    {"format_misfits",
+     "{n} of the last {total} sampled lines from {stream} do not fit the log format {name}, so "
+     "they lack its fields and may have the wrong level. To see such lines, run `oklog formats "
+     "test FILE -format {name}`. Then correct the format with `oklog formats add`, or give the "
+     "sender another format or `-format none`"},
+    {"format_loss_drop",
+     "the log format {format} was changed or removed, so the drop rule {name} may no longer find "
+     "{fields} in new lines, and may drop more or fewer lines. Restore the format with `oklog "
+     "formats add`, save the rule again with `oklog drop add`, or remove the rule"},
+    {"format_loss_alert",
+     "the log format {format} was changed or removed, so it no longer provides {fields} to the "
+     "alert {name}. Restore the format with `oklog formats add`, or change or remove the alert. "
+     "If the alert does not need this format, save the alert again"},
+    {"format_loss_output",
+     "the log format {format} was changed or removed, so it no longer provides {fields} to the "
+     "managed output {name}. Restore the format with `oklog formats add`, or change or remove "
+     "the output. If the output does not need this format, save the output again"},
     // Warnings in the preview of a drop rule
     {"drop_takes_everything", "this rule could drop every line in its topics"},
     {"drop_alert_needs", "the alert {name} needs lines that match this rule"},

@@ -16,6 +16,7 @@ struct erasure_request {
   bool once = false;    // If true, late lines are not erased and the query is not kept (rule E13).
   // The log formats that the node has chosen for the preview, and has bound to `asked` (rule E21).
   std::vector<std::string> definitions;
+  bool may_have_origins = false;  // True if the cluster adds origins to pushes (rule K75).
 };
 
 // Returns true if this query parameter selects lines by something other than their time.

@@ -25,6 +25,7 @@
 #include "oklog/base/result.h"
 #include "oklog/record/batch.h"
 #include "oklog/record/labels.h"
+#include "oklog/record/pushed_labels.h"
 #include "oklog/record/splitter.h"
 #include "oklog/record/text_filter.h"
 #include "oklog/record/topic_template.h"
@@ -59,6 +60,9 @@ struct delivery_options {
   // True if all nodes support cluster::exact_pushes_format. Otherwise, a retry may reach an older
   // node, so IDs, labels and text must match those that the older node would produce.
   bool exact = false;
+  // Unset if an older node would misread an added origin (rule K75). An entry with an earlier
+  // timestamp may already be stored without an origin, so a retry must keep its ID.
+  std::optional<std::uint64_t> origins_since_ms;
   const text_filter* filter = nullptr;  // Optional. It must outlive the delivery.
   // Derives each stream's topic from its labels. A stream that has none of the template's labels
   // uses `topic`, if that is set.
@@ -98,10 +102,17 @@ class delivery {
   void use_exact_arrival_time() { uses_exact_arrival_ = true; }
   // Reserves memory for the text. Use this if there is no body to estimate the size from.
   void reserve(std::size_t bytes) { text_.reserve(bytes); }
+  // Makes the label `tag` the origin of all further streams. Their IDs do not change.
+  void use_tags_as_origins() { has_tag_origins_ = terms_.origins_since_ms.has_value(); }
+  // Returns true if an entry with this time (see add()) may go into the stream of its origin.
+  bool may_have_origin(std::uint64_t ns) const;
+  // Returns true if an origin has been passed to open_stream().
+  bool has_origin_streams() const { return has_origin_streams_; }
   // Sets the labels for all following entries.
   void set_labels(std::vector<label> labels);
   // Decoders that switch streams often should open each stream once and select it with go_on_in().
-  std::uint32_t open_stream(std::vector<label> labels);
+  // Each `origin` is a stream of its own, so pass one only if may_have_origin() returns true.
+  std::uint32_t open_stream(std::vector<label> labels, const pushed_origin& origin = {});
   void go_on_in(std::uint32_t stream);
 
   // Adds a copy of an entry. `text` may contain newlines, but a trailing newline is dropped. `ns`
@@ -225,6 +236,8 @@ class delivery {
   std::uint64_t first_arrival_ms_;
   bool keeps_fine_times_ = false;
   bool uses_exact_arrival_ = false;
+  bool has_tag_origins_ = false;
+  bool has_origin_streams_ = false;
   bool fine_ = false;    // True if any timestamp has sub-second precision.
   bool varied_ = false;  // True if the entries do not all have the same timestamp.
 };

@@ -102,6 +102,13 @@ class field_name {
   // Returns true if the versions of the label rules (extraction.h) read this name differently.
   bool depends_on_label_rules() const { return may_be_alias_; }
   std::uint32_t label_rules() const { return label_rules_; }
+  // Returns true if the origin that a node adds to a push (pushed_labels.h) can change the value.
+  bool depends_on_origin() const;
+  // Returns the labels that this name may read. The first version of the label rules hides an
+  // added origin (rule K75). `labels` may be null.
+  const label_set* visible_labels(const label_set* labels) const {
+    return labels != nullptr && label_rules_ == first_label_rules ? &labels->as_sent() : labels;
+  }
   // Makes `service` refer only to a field or label with that name.
   void remove_alias() { may_be_alias_ = false; }
   // Returns true if this is the alias, and the `service_name` of this stream's lines is consulted.

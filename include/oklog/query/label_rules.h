@@ -9,6 +9,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "oklog/query/query.h"
 
@@ -24,6 +25,14 @@ bool is_label_rules_mark(const parameters::value_type& parameter);
 // Returns true if the version can change the query's matches, its groups for the fields in `by`, or
 // the result of the functions in `calc`. The version that `q` itself uses does not matter.
 bool depends_on_label_rules(const query& q, const std::string& by = {}, std::string_view calc = {});
+// Like depends_on_label_rules(), but also returns true if the query reads the origin that nodes add
+// to pushes. Only a saved rule must record the version for this, because no origin is added while
+// the cluster has an older node (rule K75).
+bool should_save_label_rules(const query& q, const std::string& by = {},
+                             std::string_view calc = {});
+// Returns the fields that the query's conditions, `by` and `calc` read.
+std::vector<field_name> fields_read_by(const query& q, const std::string& by,
+                                       std::string_view calc);
 // Returns true if a node that knows only the first version may find different matches for `q`.
 bool needs_label_rules(const query& q);
 

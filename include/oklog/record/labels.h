@@ -54,6 +54,8 @@ class label_set {
   bool empty() const { return labels_.empty(); }
   // Returns the label's value, or nullptr if the set has no label with this name.
   const std::string* find(std::string_view name) const;
+  // Returns this set without the origin that a node added to a push (see pushed_labels.h).
+  const label_set& as_sent() const { return as_sent_ ? *as_sent_ : *this; }
   // Returns the names of the first few labels that were dropped or truncated because of a limit.
   // The names are used only for warnings, so they are neither stored nor compared.
   const std::vector<std::string>& cut_names() const { return cut_names_; }
@@ -66,6 +68,7 @@ class label_set {
  private:
   std::vector<label> labels_;
   std::vector<std::string> cut_names_;
+  std::shared_ptr<const label_set> as_sent_;  // Null unless the set has an added origin.
 };
 
 using labels_ptr = std::shared_ptr<const label_set>;

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -38,6 +39,18 @@ void mark_as_yielding(std::vector<label>& labels);
 // also call mark_as_yielding(), call that first. The name replaces a `service_name` that would
 // otherwise come from `app` or `source`, so do not add it if the user has set `app`.
 void add_inferred_service(std::vector<label>& labels, std::string_view service);
+
+// The source and the service that a node infers for the lines of an Elasticsearch or Fluent client.
+// Only these streams list `source` in `oklog.added` (rule K75).
+struct pushed_origin {
+  std::string source;   // If this is empty, no label is added.
+  std::string service;  // May be empty.
+};
+// Returns true if with_origin() may add a label with this name.
+bool is_origin_name(std::string_view name);
+// Adds the origin's labels, unless the set has one of them already or they would exceed a limit.
+label_set with_origin(label_set labels, const pushed_origin& origin);
+
 bool is_scope_label(std::span<const label> labels, std::string_view name);
 // Returns true if any label name follows OpenTelemetry's naming conventions.
 bool has_otlp_labels(std::span<const label> labels);

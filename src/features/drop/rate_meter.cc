@@ -36,10 +36,10 @@ std::optional<std::uint64_t> lag_by_text(intake::event_time& dates, const record
 
 rate_meter::source::source(std::uint64_t of_rule, const record_view& r, std::uint64_t newest_ms)
     : rule(of_rule), key(xxh3_64(r.topic, of_rule)), dates(newest_ms + zone_offset_ms_max) {
-  const label_set* const labels = origin_of(r).labels;
-  if (labels == nullptr) return;
-  may_lag = labels->find(source_label) != nullptr;
-  for (const label& l : labels->all()) key = xxh3_64(l.value, xxh3_64(l.name, key));
+  if (origin_of(r).labels == nullptr) return;
+  const label_set& labels = origin_of(r).labels->as_sent();
+  may_lag = labels.find(source_label) != nullptr;
+  for (const label& l : labels.all()) key = xxh3_64(l.value, xxh3_64(l.name, key));
 }
 
 std::uint64_t rate_meter::earliest_second(const period& when, source& from, const record_view& r) {

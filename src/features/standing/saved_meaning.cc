@@ -14,8 +14,8 @@ namespace {
 bool job_depends_on_label_rules(const json& job) {
   const auto q = api::parse_saved_query(text_in(job, "question"));
   if (!q) return false;
-  const auto depends = [&q](const std::string& name) { return depends_on_label_rules(*q, name); };
-  return depends_on_label_rules(*q, text_in(job, "by"), text_in(job, "calc")) ||
+  const auto depends = [&q](const std::string& name) { return should_save_label_rules(*q, name); };
+  return should_save_label_rules(*q, text_in(job, "by"), text_in(job, "calc")) ||
          std::ranges::any_of(output::template_fields(text_in(job, "template")), depends);
 }
 

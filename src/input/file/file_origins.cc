@@ -9,10 +9,10 @@
 #include "oklog/base/text.h"
 #include "oklog/env/task_group.h"
 #include "oklog/input/agent_formats.h"
-#include "oklog/input/service_names.h"
 #include "oklog/input/topics.h"
 #include "oklog/query/csv_columns.h"
 #include "oklog/query/derived_labels.h"
+#include "oklog/query/formats/service_names.h"
 #include "oklog/record/pushed_labels.h"
 #include "oklog/record/topic.h"
 

@@ -14,7 +14,7 @@
 #include "oklog/env/event.h"
 #include "oklog/input/files.h"
 #include "oklog/input/kubernetes.h"
-#include "oklog/input/service_names.h"
+#include "oklog/query/formats/service_names.h"
 
 namespace oklog::input {
 

@@ -183,7 +183,7 @@ env::awaitable<result<>> ingester::open() {
   log_->inbox().on_sealed([this](const ingest::batch_ptr& b) {
     live_.publish(b, env_.clock.now(), env_.clock.boot());
     isolation_.note_received(*b);
-    if (on_batch_) on_batch_(*b);
+    for (const auto& callback : on_batch_) callback(*b);
   });
   co_return result<>{};
 }

@@ -14,6 +14,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "node/access/line_sender.h"
 #include "node/cluster/membership.h"
@@ -136,7 +137,7 @@ class ingester final : public api::ingest_service {
   // Who may send; before the ports are open. Without it everybody may.
   void guard(authorizer& door) { authorizer_ = &door; }
   // Calls `told` with each batch of lines that has arrived.
-  void on_batch(std::function<void(const batch&)> told) { on_batch_ = std::move(told); }
+  void on_batch(std::function<void(const batch&)> told) { on_batch_.push_back(std::move(told)); }
   label_gate& labels() const { return *labels_; }
   session_updates& updates() const { return *updates_; }
   // Opens and recovers the directory.
@@ -273,7 +274,7 @@ class ingester final : public api::ingest_service {
   std::uint64_t open_sessions_ = 0;
   disk_watch& disk_;
   live_feed& live_;
-  std::function<void(const batch&)> on_batch_;
+  std::vector<std::function<void(const batch&)>> on_batch_;
   const membership& members_;
   authorizer* authorizer_ = nullptr;
   std::unique_ptr<label_gate> labels_;

@@ -135,11 +135,13 @@ inlet::inlet(ingester& in, authorizer& auth, std::size_t text_max, const ingest_
       salt_(in.environment().random.next()),
       text_bytes_max_(text_max),
       arrivals_(in.environment()),
+      origins_(in.environment()),
       topics_(in, options.topic_template) {}
 
 env::awaitable<void> inlet::open() {
   std::string directory = in_.log().directory().path();
   co_await arrivals_.open(std::move(directory));
+  co_await origins_.open(in_.log().directory());
 }
 
 env::awaitable<void> inlet::recall_first_arrival(std::uint64_t key, intake::delivery& all) {
@@ -161,6 +163,7 @@ intake::delivery_options inlet::terms_of(const push_source& by, const line_sende
   t.latest_ms = may_have.range.latest_ms;
   t.topic_since_ms = topic_cutoffs(in_);
   t.line_bytes_max = in_.receive_options().line_bytes_max;
+  t.origins_since_ms = origins_.update();
   t.filter = in_.filter();
   t.salt = salt_;
   t.numbered = &numbered_;
@@ -342,6 +345,7 @@ env::awaitable<api::push_response> inlet::take_from(const http::request& r, line
       book().note_refused(by.input, by.id(), answer.why, rejection::unreported, answer.forbidden);
     }
   }
+  if (body->all->has_origin_streams()) co_await origins_.save();
   if (body->arrival_key) co_await recall_first_arrival(*body->arrival_key, *body->all);
   if (by.topics || body->arrival_key) co_await env::offload(env.loop, [&] { body->finish(); });
   answer.entries = body->all->entries();

@@ -16,6 +16,7 @@
 #include "node/ingest/ingester.h"
 #include "node/intake/first_arrivals.h"
 #include "node/intake/label_topics.h"
+#include "node/intake/origins_start.h"
 #include "oklog/api/intake_service.h"
 #include "oklog/base/hash.h"
 #include "oklog/base/time.h"
@@ -100,6 +101,7 @@ class inlet final : public api::intake_service {
 
   // `exact` is called for each request to set delivery_options::exact.
   void follow(std::function<bool()> exact) { exact_ = std::move(exact); }
+  origins_start& origins() { return origins_; }
 
   // --- Ports
   // Checks that a port's sender may write, and chooses its topic. Fails with `conflict` and a
@@ -178,6 +180,7 @@ class inlet final : public api::intake_service {
   std::atomic<std::uint64_t> text_bytes_ = 0;  // Summed over all requests in progress.
   unanswered<stored> unanswered_;
   first_arrivals arrivals_;
+  origins_start origins_;
   std::optional<boot_time> cutoff_wait_ends_;
   std::size_t open_pushes_ = 0;
   std::function<bool()> exact_;

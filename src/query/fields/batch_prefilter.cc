@@ -17,7 +17,8 @@ constexpr std::size_t text_bytes_per_candidate = 512;
 bool mean_one_field(const field_name& a, const field_name& b) {
   return a.name() == b.name() && a.asks_labels() == b.asks_labels() &&
          a.asks_text() == b.asks_text() && a.is_derived() == b.is_derived() &&
-         a.is_service() == b.is_service() && a.shares_formats_with(b);
+         a.is_service() == b.is_service() && a.shares_formats_with(b) &&
+         (!a.depends_on_origin() || a.label_rules() == b.label_rules());
 }
 
 // The sieve keeps one value for each stream, so it cannot judge a service that has two names.

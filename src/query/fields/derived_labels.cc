@@ -101,6 +101,7 @@ std::optional<std::string_view> derived_label(std::string_view name, std::string
 
 std::string_view former_service_name(std::string_view topic, const label_set* labels) {
   if (inferred_service(topic, labels).empty()) return {};
+  if (is_yielding_label(*labels, source_label)) return {};  // That source never named a service.
   if (!value_by_clean_name(service_name_label, labels).empty()) return {};
   return given_service(topic, labels).value_or("");
 }

@@ -149,7 +149,7 @@ field_name::field_name(std::string_view name, const extraction& extracted)
 const log_format* field_name::format_for(const label_set* labels) const {
   const log_format* const format = allows_format_ ? formats_.format_of(labels) : nullptr;
   const bool provides = format != nullptr && format->has_field(name_);
-  return provides && is_open_to_formats(name_, labels) ? format : nullptr;
+  return provides && is_open_to_formats(name_, visible_labels(labels)) ? format : nullptr;
 }
 
 bool field_name::shares_formats_with(const field_name& other) const {
@@ -157,6 +157,10 @@ bool field_name::shares_formats_with(const field_name& other) const {
          formats_.forced_format() == other.formats_.forced_format() &&
          formats_.known().has_builtin() == other.formats_.known().has_builtin() &&
          std::ranges::equal(formats_.known().custom(), other.formats_.known().custom());
+}
+
+bool field_name::depends_on_origin() const {
+  return labels_ && (name_ == service_name_label || is_origin_name(name_));
 }
 
 bool field_name::reads_stated_service(const label_set* labels) const {
@@ -173,7 +177,8 @@ bool field_name::has_fallback(const label_set* labels) const {
     if (format_for(labels) != nullptr) return false;
     if (has_column(*labels, service_name_label) && reads_stated_service(labels)) return false;
   }
-  return (is_service() || is_yielding_label(*labels, name_)) && !has_column(*labels, name_);
+  return (is_service() || is_yielding_label(*visible_labels(labels), name_)) &&
+         !has_column(*labels, name_);
 }
 
 std::optional<std::string_view> field_name::fallback(const record_origin& origin) const {
@@ -181,7 +186,7 @@ std::optional<std::string_view> field_name::fallback(const record_origin& origin
   if (!is_service()) return *origin.labels->find(name_);
   const std::string* const own = is_service_alias() ? origin.labels->find(name_) : nullptr;
   if (own != nullptr) return *own;
-  return derived_label(service_name_label, origin.topic, origin.labels);
+  return derived_label(service_name_label, origin.topic, visible_labels(origin.labels));
 }
 
 // Holds the current line, which is parsed only as far as needed.
@@ -312,13 +317,14 @@ field_values field_reader::find(const field_name& name, const record_origin& ori
     return field_values{truth::yes, b_->values};
   };
   if (name.is_topic()) return found(origin.topic);
+  const label_set* const labels = name.visible_labels(origin.labels);
   if (name.is_derived()) {
-    const auto value = derived_label(name.name(), origin.topic, origin.labels);
+    const auto value = derived_label(name.name(), origin.topic, labels);
     if (!value) return {truth::unknown, {}};
     return value->empty() ? field_values{truth::no, {}} : found(*value);
   }
   if (!name.asks_labels() || origin.labels == nullptr) return {truth::unknown, {}};
-  if (const std::string* const value = origin.labels->find(name.name())) {
+  if (const std::string* const value = labels->find(name.name())) {
     if (name.asks_text() && is_yielding_label(*origin.labels, name.name())) {
       return {truth::unknown, {}};
     }

@@ -95,6 +95,18 @@ result<> check_sample_values(const format_entry& entry, const yaml_node& expecte
 
 }  // namespace
 
+std::vector<std::string> format_sample_texts(const log_format& format) {
+  std::vector<std::string> texts;
+  const auto file = load_yaml(format.text());
+  if (!file) return texts;
+  for (const yaml_node& document : file->documents) {
+    for (const yaml_node& sample : format_items(document["samples"])) {
+      texts.emplace_back(trim_right((sample.is_map() ? sample["text"] : sample).text, "\n"));
+    }
+  }
+  return texts;
+}
+
 result<> check_format_samples(const log_format& format, const format_rules& rules,
                               const yaml_node& document) {
   const std::span<const yaml_node> samples = format_items(document["samples"]);

@@ -109,6 +109,8 @@ using format_ptr = std::shared_ptr<const log_format>;
 result<std::vector<format_ptr>> parse_formats(std::string text);
 // Like parse_formats(), but requires exactly one format.
 result<format_ptr> parse_format(std::string text);
+// Returns the sample entries in the format's YAML.
+std::vector<std::string> format_sample_texts(const log_format& format);
 // Parses the result of definition(), which has no samples.
 result<format_ptr> parse_format_definition(std::string definition);
 

@@ -69,14 +69,14 @@ parameters selection_of(const drop::terms& what) {
 result<bool> choose_label_rules(drop::terms& what, const drop::period* before,
                                 const new_formats& formats) {
   TRY_LET(const query q, drop::unbound_query_of(what));
-  if (!depends_on_label_rules(q, what.by)) return false;
+  if (!should_save_label_rules(q, what.by)) return false;
   if (before != nullptr && before->what.by == what.by &&
       selection_of(before->what) == selection_of(what)) {
     what.label_rules = before->what.label_rules;
   } else if (formats.nobody_lacks(cluster::label_rules_format)) {
     what.label_rules = current_label_rules;
   }
-  return what.label_rules == 0;
+  return what.label_rules == 0 && depends_on_label_rules(q, what.by);
 }
 
 // Adds the definitions of the log formats that the rule is to be previewed and saved with.

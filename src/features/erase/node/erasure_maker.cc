@@ -183,6 +183,7 @@ env::awaitable<result<>> erasure_maker::find(erasure_request what, bool dry_run,
   CO_TRY_LET(what.definitions,
              co_await definitions_to_save(of_.queries, of_.formats, what.asked, std::string()));
   CO_TRY(bind_definitions(what.asked, what.definitions));
+  what.may_have_origins = of_.formats.nobody_lacks(cluster::label_rules_format);
   CO_TRY(check_members(reading_needed_by(question_to_save(what))));
   CO_TRY(check_room_for_entries(what.question, of_.keeper));
   if (takes_late_lines(what)) {

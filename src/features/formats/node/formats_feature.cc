@@ -3,8 +3,10 @@
 #include "features/formats/format_document.h"
 #include "node/cluster/new_formats.h"
 #include "node/documents/document_keeper.h"
+#include "node/ingest/ingester.h"
 #include "node/notices.h"
 #include "node/query/query_services.h"
+#include "oklog/base/text.h"
 
 namespace oklog::node {
 namespace {
@@ -26,6 +28,10 @@ formats_feature::formats_feature(const node_core& core) : core_(core) {
                             "a cluster cannot have more. Remove one with `oklog formats remove`");
   core.documents.on_change([this] { read_documents(); });
   read_documents();
+  if (core.in == nullptr) return;
+  core.in->on_batch([this](const batch& records) {
+    fits_.add(records, core_.queries.local.formats(), core_.env.clock.boot());
+  });
 }
 
 result<> formats_feature::check(std::string_view text) const {
@@ -49,6 +55,7 @@ result<> formats_feature::check(std::string_view text) const {
 void formats_feature::read_documents() {
   const auto previous = std::exchange(parsed_, {});
   unused_.clear();
+  losses_.reset();
   std::vector<format_ptr> custom;
   std::uint64_t version = 0;
   for (const auto& [name, edition] :
@@ -76,6 +83,22 @@ void formats_feature::read_documents() {
 
 void formats_feature::add_status(api::node_status& s) const {
   s.attention.insert(s.attention.end(), unused_.begin(), unused_.end());
+  const format_set& known = core_.queries.local.formats();
+  for (const formats::misfit_stream& one : fits_.misfits(known, core_.env.clock.boot())) {
+    s.notes.push_back(make_notice("format_misfits", {{"n", std::to_string(one.misfits)},
+                                                     {"total", std::to_string(one.sampled)},
+                                                     {"stream", one.stream},
+                                                     {"name", one.format}}));
+  }
+  if (!losses_) losses_ = formats::find_field_losses(core_.documents.document_set());
+  for (const formats::field_loss& one : *losses_) {
+    const notice_code code = one.rule.kind == "alert"      ? notice_code("format_loss_alert")
+                             : one.rule.kind == "transfer" ? notice_code("format_loss_output")
+                                                           : notice_code("format_loss_drop");
+    const std::string fields = "`" + join_with(one.fields, "`, `") + "`";
+    s.notes.push_back(
+        make_notice(code, {{"format", one.format}, {"name", one.rule.name}, {"fields", fields}}));
+  }
 }
 
 }  // namespace oklog::node

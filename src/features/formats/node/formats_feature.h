@@ -1,11 +1,15 @@
 // Validates the documents of custom log formats, and gives the current formats to the node's
-// queries. Use this class only on the event loop.
+// queries. It also reports lines that do not fit their format, and rules that have lost a field.
+// Use this class only on the event loop.
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "features/formats/fit_watch.h"
+#include "features/formats/lost_fields.h"
 #include "node/feature.h"
 #include "oklog/document/document.h"
 #include "oklog/query/formats/log_format.h"
@@ -26,6 +30,9 @@ class formats_feature final : public feature {
   const node_core& core_;
   std::map<document::version, result<format_ptr>> parsed_;  // Holds only current versions.
   std::vector<api::notice> unused_;  // Reports the formats that this node cannot use.
+  formats::fit_watch fits_;
+  // The status fills this cache, and any change to the documents clears it.
+  mutable std::optional<std::vector<formats::field_loss>> losses_;
 };
 
 }  // namespace oklog::node

@@ -4,6 +4,7 @@
 
 #include "api/guest_query.h"
 #include "features/loki/logql/stages/lowering.h"
+#include "oklog/query/label_rules.h"
 #include "oklog/record/topic.h"
 
 namespace oklog::api::loki {
@@ -19,6 +20,7 @@ std::uint64_t ms_of_id(std::int64_t ms) {
 
 result<query> parse_between(parameters asked, const ulid& from, const ulid& to, wall_time now) {
   asked.insert(asked.begin(), {{"from", format(from)}, {"to", format(to)}, {"labels", "1"}});
+  asked.push_back(label_rules_mark(first_label_rules));  // LogQL sees labels as they were sent.
   return parse_query(asked, now);
 }
 

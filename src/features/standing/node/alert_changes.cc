@@ -9,6 +9,7 @@
 #include "oklog/api/saved_question.h"
 #include "oklog/env/task_group.h"
 #include "oklog/http/url.h"
+#include "oklog/query/label_rules.h"
 #include "oklog/query/pattern_list.h"
 
 namespace oklog::node {
@@ -82,7 +83,12 @@ struct change_lookup {
   // Returns the values of `field` in the alert's matching lines.
   env::awaitable<result<std::vector<std::string>>> values_of(std::string field) const {
     url_parameters asked{{"name", std::move(field)}, {"limit", "200"}};
-    CO_TRY_LET(const parameters question, api::read_question(api::with_label_rules(rule.question)));
+    // The search for changes names services under the current label rules.
+    CO_TRY_LET(const query q, api::parse_saved_query(rule.question));
+    const auto rules =
+        should_save_label_rules(q, rule.by) ? first_label_rules : current_label_rules;
+    CO_TRY_LET(const parameters question,
+               api::read_question(api::with_label_rules(rule.question, rules)));
     for (const auto& [name, value] : question) asked.push_back({name, value});
     for (const std::string& one : own_conditions()) asked.push_back({"where", one});
     if (!rule.list.empty()) asked.push_back({"list", rule.list});

@@ -11,6 +11,7 @@ namespace oklog::logql {
 label_list stream_of(std::string_view topic, const label_set* labels) {
   label_list stream{{"topic", {}}, {std::string(service_name_label), {}}};
   if (labels != nullptr) {
+    labels = &labels->as_sent();
     stream.reserve(labels->all().size() + stream.size());
     for (const label& l : labels->all()) {
       if (l.name == sent_names_label || l.name == yielding_names_label) continue;
@@ -31,6 +32,7 @@ staged_stream stage_stream(label_list stream, const label_set* labels) {
   staged_stream staged;
   staged.labels = std::move(stream);
   if (labels != nullptr) {
+    labels = &labels->as_sent();
     for (const std::string_view name : addable_labels) {
       if (is_added_label(labels->all(), name)) staged.added.push_back(name);
     }

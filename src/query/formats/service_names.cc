@@ -1,4 +1,4 @@
-#include "oklog/input/service_names.h"
+#include "oklog/query/formats/service_names.h"
 
 #include <algorithm>
 #include <array>
@@ -9,7 +9,7 @@
 #include "oklog/base/text.h"
 #include "oklog/query/formats/format_set.h"
 
-namespace oklog::input {
+namespace oklog {
 namespace {
 
 // Each list holds lower-case words that are separated by spaces.
@@ -174,4 +174,4 @@ std::vector<std::string> file_services_of_unit(std::string_view unit) {
   return names;
 }
 
-}  // namespace oklog::input
+}  // namespace oklog

@@ -7,10 +7,8 @@
 #include <vector>
 
 namespace oklog {
-class log_format;
-}
 
-namespace oklog::input {
+class log_format;
 
 // Returns the program that a file's format, directory or undated name suggests, or "" if they
 // suggest none. `format` may be null.
@@ -20,4 +18,4 @@ std::string service_of_file(std::string_view path, const log_format* format);
 // unit's name without its instance and its type, such as "redis-server".
 std::vector<std::string> file_services_of_unit(std::string_view unit);
 
-}  // namespace oklog::input
+}  // namespace oklog
