@@ -122,7 +122,7 @@ void search(const run_state& run, std::size_t file, searched_piece& p) {
                         std::ranges::none_of(where.fields(), has_format);
   find_in_rows(by_words ? *run.words : *run.task.match, p);
   if (!where.empty()) {
-    const where_clause::choice of_file = where.decide(p.labels.get());
+    const where_clause::choice of_file = where.narrow(where.decide(p.labels.get()), {});
     std::erase_if(p.hits, [&](const line_hit& hit) {
       return where.decide(of_file, p.text.substr(hit.begin, hit.size)) != wanted::yes;
     });

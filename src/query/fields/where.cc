@@ -63,7 +63,10 @@ test_bits tests_for_service(const search_filter& search, const where_clause::cho
 }
 
 bool fails_by_service(const field_condition& one, const record_origin& origin) {
-  return one.name().is_service() && origin.labels != nullptr && !one.may_hold_unwritten(origin);
+  if (!one.name().is_service() || origin.labels == nullptr) return false;
+  // The lines of a text file have no topic, so they cannot inherit a service from it.
+  if (one.name().has_fallback(origin.labels) && !one.name().fallback(origin)) return true;
+  return !one.may_hold_unwritten(origin);
 }
 
 // Combines the states of a stream's label sets. A test is met if either set meets it.
