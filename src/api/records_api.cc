@@ -153,7 +153,7 @@ std::vector<http::parameter> records_form(const query& q) {
     if (name != "limit" && name != "order") form.push_back({name, value});
   }
   if (q.limit != no_limit) form.push_back({"limit", std::to_string(q.limit)});
-  if (needs_label_rules(q))
+  if (q.extracted.label_rules() == current_label_rules && should_save_label_rules(q))
     form.push_back({std::string(label_rules_parameter), std::to_string(current_label_rules)});
   // Exclude the audit topic unless named, or a node's query would match its own audit entry.
   const bool named = std::binary_search(q.topics.begin(), q.topics.end(), audit_topic);

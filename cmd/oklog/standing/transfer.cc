@@ -283,12 +283,14 @@ int run_in_foreground(const flags& f, transfer_options& o, node::transfer_config
     if (!forgotten) return complain_of_transfer(forgotten.error().what);
     const auto is_earlier = settle_label_rules(world.env().fs, c.directory);
     if (!is_earlier) return complain_of_transfer(is_earlier.error().what);
-    if (*is_earlier && needs_label_rules(c.question)) {
+    if (*is_earlier && should_save_label_rules(c.question)) {
       parameters asked = to_parameters(c.question);
       asked.push_back(label_rules_mark(first_label_rules));
       auto earlier = parse_query_like(c.question, asked, c.question.list);
       if (!earlier) return complain_of_transfer(earlier.error().what);
       c.question = std::move(*earlier);
+    }
+    if (*is_earlier && depends_on_label_rules(c.question)) {
       (void)complain_of_transfer(
           "warning: \"service\" means only a field or label with that name, because this output "
           "was started with oklog 0.7.0 or earlier. To include the services that oklog derives, "
