@@ -21,6 +21,7 @@ export interface Field {
 export interface Sample {
   fields: readonly Field[];
   lines: number; // The number of lines in the sample.
+  service?: Field; // The field "service", if it only repeats "service_name". It is then not among `fields`.
 }
 
 export function readSample(answer: unknown): Sample | undefined {
@@ -29,7 +30,9 @@ export function readSample(answer: unknown): Sample | undefined {
   if (lines === undefined || !Array.isArray(part(answer, "fields"))) return undefined;
   const exact = lines < (count(sample, "of") ?? 0); // A sample below its size limit contains every matching line.
   const read = (f: unknown) => ({ name: text(f, "name"), lines: count(f, "lines") ?? 0, values: readValues(f), exact });
-  return { fields: list(answer, "fields").filter((f) => typeof part(f, "name") === "string").map(read), lines };
+  const named = list(answer, "fields").filter((f) => typeof part(f, "name") === "string");
+  const derived = named.find((f) => part(f, "derived") === true);
+  return { fields: named.filter((f) => f !== derived).map(read), lines, ...(derived !== undefined && { service: read(derived) }) };
 }
 
 export function readField(answer: unknown): Field | undefined {

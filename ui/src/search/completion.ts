@@ -11,6 +11,9 @@ export interface Completion {
 const completionsMax = 8;
 const lastWord = /(?<=^|[\s(])(-?)([A-Za-z_][\w.-]*)(?:(!=|=|:)([^\s"()]*))?$/;
 
+// Returns true for a label that oklog sets for its own use.
+export const isInternal = (name: string): boolean => name.startsWith("oklog.");
+
 export function completionsOf(before: string, vocabulary: Vocabulary): Completion[] {
   const found = lastWord.exec(before);
   const isInQuotes = before.replace(/\\./g, "").split(/["“”]/).length % 2 === 0;
@@ -26,7 +29,7 @@ export function completionsOf(before: string, vocabulary: Vocabulary): Completio
     return values.slice(0, completionsMax).map((value) => ofValue(name, value));
   }
   const starts = (text: string) => text.toLowerCase().startsWith(name.toLowerCase());
-  const all = [...vocabulary].filter(([known]) => /^[A-Za-z_][\w.-]*$/.test(known));
+  const all = [...vocabulary].filter(([known]) => /^[A-Za-z_][\w.-]*$/.test(known) && (isInternal(name) || !isInternal(known)));
   const names = all.filter(([known]) => known.split(".").some(starts) || starts(known));
   const values = name.length < 3 ? [] : all.flatMap(([known, of]) => of.filter(starts).map((value) => ofValue(known, value)));
   return [...names.map(([known]) => ({ label: `${known}=`, before: `${head}${known}=`, whole: false })), ...values].slice(0, completionsMax);

@@ -9,6 +9,7 @@ import { readProgress } from "../node/progress.ts";
 import { serviceField } from "../node/record.ts";
 import { ask } from "../search/ask.ts";
 import { chipsOf, withChips } from "../search/chips.ts";
+import { isInternal } from "../search/completion.ts";
 import { withoutChoice } from "../search/chosen.ts";
 import { fixed, type Range } from "../search/range.ts";
 import { asksForAll, type Search } from "../search/search.ts";
@@ -65,13 +66,21 @@ export function needsCount({ name, exact, soFar }: Field): boolean {
 // lines.
 export const fields = computed<readonly Field[]>(() => {
   const all = new Map(sampledFields.value.map((f) => [f.name, f]));
-  for (const { name } of labels.value) if (!all.has(name)) all.set(name, { name, lines: 0, values: [], exact: false });
+  for (const { name } of labels.value) if (!all.has(name) && !isInternal(name)) all.set(name, { name, lines: 0, values: [], exact: false });
   for (const count of [...overTime(histogram.value), ...counted.value.values()]) {
     const known = all.get(count.name);
     if (!isSampled(summarised.value, count.name)) all.set(count.name, count);
     else if (count.exact || (count.lines > 0 && !known?.exact)) all.set(count.name, { ...known, soFar: false, ...count });
   }
   return [...all.values()];
+});
+
+// Returns the fields that lines can be grouped by. They include "service" if the lines come from several services.
+export const groupableFields = computed<readonly Field[]>(() => {
+  const all = fields.value;
+  const services = [sampled.value?.service, all.find((f) => f.name === serviceField)].find((f) => f && f.values.length > 1);
+  if (!services || all.some((f) => f.name === "service")) return all;
+  return [...all.filter((f) => f.name !== serviceField), { ...services, name: "service" }];
 });
 
 // Returns true if the field cannot tell the lines apart. The sample may have only one value of a label that has
@@ -100,7 +109,7 @@ export async function summarise(of: Results): Promise<void> {
   let sample: Sample | undefined;
   await readProgress(ask("fields", of.search, times), signal, (answer) => (sample = readSample(answer)));
   const isPartial = sample?.fields.some((f) => !f.exact);
-  const spread = isPartial && spreadSample(of, signal).then((better) => (sample = better ?? sample));
+  const spread = isPartial && spreadSample(of, signal).then((better) => (sample = { ...sample!, ...better }));
   if (spread) await Promise.race([spread, sleep(spreadPatienceMs, signal)]);
   if (signal.aborted) return;
   counted.value = new Map(staying.map((f) => [f.name, f]));

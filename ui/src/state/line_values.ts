@@ -18,5 +18,6 @@ export function knownValue(line: Line, name: string): string | undefined {
 // Returns "" if the line has no value for `name`. Pass `fields` if the line's text has already been parsed.
 export function valueOf(line: Line, name: string, fields?: readonly Field[]): string {
   const inText = () => withWrapped(fields ?? fieldsOf(withoutCr(line.line))).filter((f) => f.name === name);
-  return knownValue(line, name) ?? inText().map((f) => f.value ?? "").join(",");
+  const value = knownValue(line, name) ?? inText().map((f) => f.value ?? "").join(",");
+  return value || (name === "service" ? (line.service ?? "") : "");
 }

@@ -25,7 +25,7 @@ export async function loadVocabulary({ window, from, to }: Search): Promise<void
   const all: Search = { ...emptySearch, window, from, to };
   const load = async (url: string) => (await getJson(url)).json;
   const [sample, ...ofLabels] = await Promise.all([
-    load(ask("fields", all, disksOnly)),
+    load(ask("fields", all, { internal: "1", ...disksOnly })),
     ...labels.map((label) => load(ask("labels", all, { label, ...disksOnly }))),
   ]);
   if (loaded !== mine) return;

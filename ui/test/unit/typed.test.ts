@@ -76,6 +76,15 @@ test("completion: field names are suggested first and then their values, which a
   for (const none of ["", "host ", '"the ho', "/var/ho", "x="]) assert.deepEqual(offers(none), [], none);
 });
 
+test("completion: oklog's own labels are suggested only after their prefix has been typed", () => {
+  const known = new Map([["oklog.service", ["nginx"]], ["service", ["nginx"]]]);
+  const offers = (before: string) => completionsOf(before, known).map((c) => c.before);
+  assert.deepEqual(offers("ser"), ["service="]);
+  assert.deepEqual(offers("ngi"), ["service=nginx "]);
+  assert.deepEqual(offers("oklog."), ["oklog.service="]);
+  assert.deepEqual(offers("oklog.service="), ["oklog.service=nginx "]);
+});
+
 test("times: entering 14:00 to 15:00 in the time range form selects exactly one hour", () => {
   const now = Date.parse("2026-12-19T14:00:00Z");
   const end = (text: string) => formEnd(text, typedTime("yesterday 14:00", false, now), now);

@@ -1,7 +1,7 @@
 // Lists the "Count by" fields in the histogram's menu. Choosing one opens the Numbers tab, which offers all fields.
 
 import type { JSX } from "preact";
-import { fields } from "../../state/fields.ts";
+import { groupableFields } from "../../state/fields.ts";
 import { groupingFields } from "../../state/numeric_fields.ts";
 import { changeView } from "../../state/view.ts";
 import { LineText } from "../../text/line_view.tsx";
@@ -14,7 +14,7 @@ export function CountBy(): JSX.Element {
   return (
     <>
       <h2>{t("Count by")}</h2>
-      {[...groupingFields(fields.value.filter((f) => f.lines > 0)).slice(0, offeredMax), ""].map((by) => (
+      {[...groupingFields(groupableFields.value.filter((f) => f.lines > 0)).slice(0, offeredMax), ""].map((by) => (
         <Button key={by} class="choice" onClick={() => changeView({ tab: "numbers", stat: "count", by })}>
           <LineText text={by || `${t("others")} …`} />
         </Button>

@@ -6,7 +6,7 @@ import type { Histogram } from "../../node/histogram.ts";
 import { needsCondition, needsField, needsNumbers } from "../../search/statistic.ts";
 import { allStatistics, errorCondition, type Statistic, type View } from "../../search/view.ts";
 import { useCounted, type Counter } from "../../state/counted.ts";
-import { fields, summarise } from "../../state/fields.ts";
+import { fields, groupableFields, summarise } from "../../state/fields.ts";
 import { countNumbers, curvesMax, type Numbers } from "../../state/numbers.ts";
 import { groupingFields, numericFields } from "../../state/numeric_fields.ts";
 import { change, results } from "../../state/page.ts";
@@ -65,7 +65,7 @@ function skippedText(n: number): string {
 function Options({ view: { stat, field, condition, by }, unit }: { view: View; unit?: string }): JSX.Element {
   const buttonsMax = narrow.value ? 3 : 4;
   const choose = (part: Partial<View>) => changeView({ field, ...part });
-  const fieldsFor = (of: Statistic) => (of === "distinct" ? groupingFields : numericFields)(fields.value);
+  const fieldsFor = (of: Statistic) => (of === "distinct" ? groupingFields : numericFields)(groupableFields.value);
   const fieldFor = (to: Statistic) => ((to === "distinct") === (stat === "distinct") ? field : (fieldsFor(to).find((name) => name !== by) ?? ""));
   return (
     <div class="options">
@@ -79,7 +79,7 @@ function Options({ view: { stat, field, condition, by }, unit }: { view: View; u
       {needsCondition(stat) && <ConditionForm key={condition} condition={condition} />}
       <Choices
         name={t("Group by")} labelled buttonsMax={buttonsMax + 1} title={(name) => name || t("none")}
-        all={["", ...groupingFields(fields.value, needsField(stat) ? field : "")]} chosen={by} choose={(to) => choose({ by: to })}
+        all={["", ...groupingFields(groupableFields.value, needsField(stat) ? field : "")]} chosen={by} choose={(to) => choose({ by: to })}
       />
       <div class="shortcuts">
         {needsNumbers(stat) && unit !== undefined && (

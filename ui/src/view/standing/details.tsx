@@ -47,7 +47,7 @@ export function StandingDetails({ kind, name, by }: StandingDetailsProps): JSX.E
       {seen && (
         <>
           <p>
-            <Asked question={text(seen.document, "question")} />{" "}
+            <Asked question={savedQuestion(seen.document)} />{" "}
             {list && `list=${list.slice(0, 12)} `}
             {(kind === "transfer" || ofPatterns) && !list && <Button onClick={() => show(seen)}>{t("Show lines")}</Button>}
             {kind === "alert" && <small>{ruleText(seen.document)}</small>}
@@ -136,4 +136,10 @@ function StandingActions({ seen }: { seen: DocumentVersion }): JSX.Element {
       )}
     </Form>
   );
+}
+
+// A saved rule that names no version of the label rules uses the first. The node warns if that affects the rule.
+function savedQuestion(document: DocumentVersion["document"]): string {
+  const more = new URLSearchParams({ label_rules: "1", by: text(document, "by"), calc: text(document, "calc") });
+  return `${text(document, "question")}&${more.toString()}`;
 }

@@ -5,7 +5,7 @@ import { moment } from "../../search/clock.ts";
 import { unitOf } from "../../search/statistic.ts";
 import { errorCondition } from "../../search/view.ts";
 import type { Typed } from "../../standing/typed.ts";
-import { fields as fieldsOfLines } from "../../state/fields.ts";
+import { groupableFields } from "../../state/fields.ts";
 import { useReceivers } from "../../state/loaded_panels.ts";
 import { perSecond } from "../../words/quantities.ts";
 import { t, text } from "../../words/words.ts";
@@ -137,7 +137,7 @@ function ForEach({ bind }: Pick<Fields, "bind">): JSX.Element {
     <>
       <label for="standing-by">{t("For each")}</label>
       <TextInput id="standing-by" list="standing-fields" placeholder={t("a field such as host (optional)")} {...bind("by")} />
-      <datalist id="standing-fields">{fieldsOfLines.value.map((f) => <option value={f.name} />)}</datalist>
+      <datalist id="standing-fields">{groupableFields.value.map((f) => <option value={f.name} />)}</datalist>
     </>
   );
 }
