@@ -30,6 +30,25 @@ bool is_still_asked(parameters question) {
 
 }  // namespace
 
+TEST_CASE("K76: an erasure keeps the meaning of service that its preview had", "[erasure]") {
+  const labels_ptr labels = std::make_shared<const label_set>(std::vector<label>{{"app", "cart"}});
+  const record_view line{ulid::make(1, 1, 1), "web", "paid", false, &labels};
+  const auto erases_line = [&line](const parameters& question) {
+    return erasure_query(question, ulid_min, ulid_max).value().where.decide(line) == wanted::yes;
+  };
+  const parameters typed{{"where", "service=cart"}};
+  const parameters earlier = with_reading_mark(typed);
+  CHECK(is_still_asked(earlier));
+  CHECK_FALSE(erases_line(earlier));
+
+  const parameters current = question_to_save(parse_erasure_request(typed, wall_time()).value());
+  CHECK(is_still_asked(current));
+  CHECK(erases_line(current));
+  CHECK(question_flags(current) == question_flags(earlier));
+  // An older node ignores the version, so it must not recognize the mark.
+  CHECK(current.back().second.ends_with(".labels"));
+}
+
 TEST_CASE("E21: an erasure uses only the log formats that were saved with it", "[erasure]") {
   const labels_ptr labels =
       std::make_shared<const label_set>(std::vector<label>{{"oklog.format", "postgresql"}});

@@ -1,6 +1,7 @@
 """Tests this version in a cluster with the OKLOG_RELEASED binary, which parses lines by older rules.
 
 This file is run by scripts/upgrade-check."""
+import json
 import os
 import pathlib
 import unittest
@@ -38,6 +39,27 @@ class Mixed(cluster.ClusterCase):
             asked = ("-from", released.EVERYTHING[1], *flags, "-where", "duration=1250ms")
             self.assertEqual(newer.lines(*asked, "-c").strip(), count)
             self.assertEqual(newer.lines(*asked, "-top", "database").split(), [b"orders", count])
+
+    def test_k76_service_has_one_meaning_in_each_result_of_a_mixed_cluster(self):
+        older = self.member("older", "-ingest.segment-flush-age", "1h")
+        older.binary = OLDER
+        newer = self.member("newer", "-ingest.segment-flush-age", "1h", peer=older.start()).start()
+        self.see([older, newer], "alive", "alive")
+        for node in (older, newer):
+            node.forward(b"derived\nservice=cart own\n", "-label", "app=cart")
+        oklog.until(lambda: all(n.query("-c").stdout == b"4\n" for n in (older, newer)), "the lines")
+        self.formed([older, newer])
+        self.assertEqual(newer.lines("-c", "-where", "service=cart"), b"4\n")
+        self.assertEqual(newer.lines("-search", "service=cart OR x=1").count(b"\n"), 4)
+        self.assertEqual(newer.lines("-c", "-where", "service!=cart"), b"0\n")
+        self.assertEqual(newer.lines("-top", "service").split(), [b"cart", b"4"])
+        self.assertEqual(newer.lines("-calc", "count(service=cart)"), b"4\n")
+        if json.loads(older.get("/store/fields?name=service")[2])["none"] == 0:
+            return  # That version has the fallback too.
+        self.assertEqual(older.lines("-c", "-where", "service=cart"), b"2\n")
+        self.assertEqual(older.lines("-top", "service").split()[:2], [b"cart", b"2"])
+        self.assertIn("only a field or label", released.do(self.where, newer, "alert", "add", "a", "-by", "service",
+                                                           "-more-than", "9"))
 
 
 if __name__ == "__main__":

@@ -9,6 +9,7 @@
 #include "features/loki/logql/metrics/metric_plan.h"
 #include "features/loki/logql/stages/lowering.h"
 #include "features/loki/logql/syntax/parser.h"
+#include "oklog/query/label_rules.h"
 #include "oklog/query/list_file.h"
 #include "oklog/query/series_counts.h"
 #include "oklog/query/series_reader.h"
@@ -199,6 +200,8 @@ class trial_query {
     const std::vector<std::string> named = values(format_parameter);
     fields_ = fields_.with_formats(named.empty() ? format_choice(formats)
                                                  : format_choice::forced(formats.find(named[0])));
+    fields_ = fields_.with_label_rules(
+        static_cast<std::uint32_t>(number(label_rules_parameter, current_label_rules)));
     parameters params = asked.params;
     params.emplace_back("from", format(ulid::lowest(test::first_ms)));
     params.emplace_back("to", format(ulid::highest(test::first_ms + stored_ms - 1)));
@@ -579,7 +582,93 @@ std::vector<trial> trials_for_formats() {
   return trials;
 }
 
+// The streams get their services from every kind of label. Pod 11 has unknown labels.
+stream_labels labels_with_services() {
+  const std::vector<std::vector<label>> sets{
+      {{"app", "cart"}},
+      {{"app", "python3"}, {"oklog.service", "pay"}, {"oklog.added", "oklog.service"}},
+      {{"host", "h"}},
+      {{"app", "pay"}},
+      {{"service", "cart"}},
+      {{"service_name", "pay"}},
+      {{"service", "mail"}, {"oklog.added", "service"}},
+      {{"service_name", "mail"}, {"oklog.added", "service_name"}},
+      {{"service.name", "cart"}},
+      {{"app", "mail"}},
+      {{std::string(columns_label), "service_name,status"}}};
+  stream_labels all;
+  for (std::uint64_t pod = 0; pod < sets.size(); ++pod)
+    all.add(pod, std::make_shared<const label_set>(sets[pod]));
+  return all;
+}
+
+// Makes a line name its service in one of `forms`, where $ stands for a service.
+void state_service(prng& random, std::span<const std::string_view> forms,
+                   pod_layouts::pod_line& line) {
+  constexpr std::array names{"cart", "pay", "search"};
+  std::string text(forms[random.below(forms.size())]);
+  for (std::size_t at = 0; (at = text.find('$')) != text.npos;)
+    text.replace(at, 1, names[random.below(names.size())]);
+  line = {line.topic, line.id,
+          R"({"status":)" + std::to_string(200 + random.below(2)) + text + R"(,"msg":"done"})"};
+}
+
+std::vector<trial> trials_for_services() {
+  using enum trial_kind;
+  std::vector<trial> trials{
+      {counts, {{"by", "service"}}},
+      {counts, {{"by", "service"}, {"by", "status"}, {"every", "3600000"}}},
+      {counts, {{"by", "service"}, {"where", "status=201"}}},
+      {counts, {{"calc", "count(service=pay),count(distinct service)"}}},
+      {counts, {{"calc", "sum(status)"}, {"by", "service"}}},
+      {counts, {{"sort", "service"}}},
+      {lines, {{"where", "service=search"}}},
+  };
+  const parameters filters{{"where", "service=pay"},     {"where", "service=search"},
+                           {"where", "service!=cart"},   {"where", "service=python3"},
+                           {"where", "service~^(w|se)"}, {"where", "!service"},
+                           {"search", "service:mail"},   {"search", "service=search OR status=418"},
+                           {"search", "done -service=pay OR status=418"}};
+  for (const auto& filter : filters) trials.push_back({counts, {filter}});
+  return trials;
+}
+
 }  // namespace
+
+TEST_CASE("K76: no shortcut changes a result that depends on the fallback of service", "[store]") {
+  // Blocks take other paths if none, some or all of their lines have each field.
+  const std::vector<std::vector<std::string_view>> mixtures{
+      {""},
+      {R"(,"service":"$")"},
+      {R"(,"service_name":"$")"},
+      {"", R"(,"service":"$")"},
+      {R"(,"service":{"name":"$"})", R"(,"service":"$")"},
+      {"", R"(,"service":"$")", R"(,"service_name":"$")", R"(,"service":"$","service_name":"$")",
+       R"(,"service":{"name":"$"},"service_name":"$")", R"(,"service":null)", R"(,"service":[])",
+       R"(,"service":["$","$"])", R"(,"log":"service_name=$ wrapped")"}};
+  const stream_labels labels = labels_with_services();
+  query_profile all_runs;
+  for (std::size_t i = 0; i < mixtures.size(); ++i) {
+    prng random(std::uint64_t{Catch::rngSeed()} * 100 + 80 + i);
+    const auto adjust = [&](pod_layouts::pod_line& line) {
+      state_service(random, mixtures[i], line);
+    };
+    varied_store store(random, false, false, {}, {}, adjust, &labels);
+    const opened_store used_before = store.open();
+    for (const trial& asked : trials_for_services()) {
+      INFO("mixture " << i << ", query: " << describe_trial(asked));
+      // These runs leave the results of the first version of the label rules in the caches.
+      trial earlier = asked;
+      earlier.params.push_back(label_rules_mark(first_label_rules));
+      const trial_query with_earlier_rules(earlier, store.erased());
+      for (int run = 0; run < 2; ++run) (void)with_earlier_rules.run(used_before, {});
+      const trial_query prepared(asked, store.erased());
+      trial_comparison(prepared, store, all_runs).compare_all(used_before);
+    }
+  }
+  CHECK(all_runs.count_of(shortcut::aggregate_columns) > 0);
+  CHECK(all_runs.count_of(shortcut::result_cache) > 0);
+}
 
 TEST_CASE("L14: no shortcut changes a result that depends on a log format", "[store]") {
   const format_set formats = shadowing_format("ms");

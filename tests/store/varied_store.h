@@ -2,6 +2,7 @@
 // every kind of file and block.
 #pragma once
 
+#include <functional>
 #include <map>
 
 #include "oklog/query/fields.h"
@@ -31,15 +32,18 @@ class varied_store {
 
   // With `awkward_labels`, some streams have unknown labels, several label sets or CSV columns. If
   // `only` is given, all blocks in the files have that encoding, and no record has a line feed.
-  // `formats` gives the log formats of some pods.
+  // `formats` gives the log formats of some pods. `adjust` may change each line before it is
+  // stored, and `labels` replaces the generated labels.
   varied_store(prng& random, bool awkward_labels, bool with_erasure,
                std::optional<service_files::encoding> only = {},
-               const std::map<std::uint64_t, std::string>& formats = {})
-      : random_(random), only_(only) {
+               const std::map<std::uint64_t, std::string>& formats = {},
+               std::function<void(pod_line&)> adjust = {}, const stream_labels* labels = nullptr)
+      : random_(random), only_(only), adjust_(std::move(adjust)) {
     REQUIRE(disk_.make_dirs("/s"));
     do {
       labels_ = make_pod_labels(random, services, awkward_labels, formats);
     } while (awkward_labels && !has_every_awkward_case(labels_));
+    if (labels != nullptr) labels_ = *labels;
     write_by_service(next_hour(), true);
     write_by_time(next_hour(content::one_topic), false);
     REQUIRE(write_by_time(next_hour(content::one_pattern), true).shapes.rules ==
@@ -123,6 +127,7 @@ class varied_store {
               maker.fill(R"({"time":"%T","level":"%l","path":"%p","status":%c,"duration_ms":%d,)"
                          R"("trace_id":"%h","span_id":"%h","msg":"request done"})")};
     }
+    if (adjust_ && kind != content::one_pattern) std::ranges::for_each(lines, adjust_);
     if (kind == content::one_pattern || random_.chance(1, 2)) {
       pod_line& rare = lines[random_.below(lines.size())];
       rare = {rare.topic, rare.id, rare_line};
@@ -284,6 +289,7 @@ class varied_store {
 
   prng& random_;
   std::optional<service_files::encoding> only_;
+  std::function<void(pod_line&)> adjust_;
   stream_labels labels_;
   std::uint64_t hours_written_ = 0;
   pod_lines lines_;

@@ -52,6 +52,14 @@ TEST_CASE(
   CHECK(kept_by_saved_rule({.keep_ppm = million / 2, .by = "path"}, lines).size() == by_line);
 }
 
+TEST_CASE("K76: a drop rule saved by version 0.7.0 sees only a field or label called service") {
+  const std::vector<std::string> lines{"service=web own", "derived from the topic"};
+  terms rule{.search = "service=web", .reading = field_rules};
+  CHECK(kept_by_saved_rule(rule, lines) == "derived from the topic\n");
+  rule.label_rules = current_label_rules;
+  CHECK(kept_by_saved_rule(rule, lines).empty());
+}
+
 TEST_CASE("drop: a rule saved by version 0.5.0 does not drop lines whose level or client changed") {
   const std::string request = R"(1.1.1.1, 2.2.2.2 - - [30/Dec/2026:12:00:01 +0000] "GET /" 200 5)";
   const std::string corrected = "LOG:  set level='error'\nError: none sent_level=info\n" + request;
