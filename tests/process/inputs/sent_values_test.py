@@ -90,7 +90,9 @@ class SentValues(elastic_test.Node):
         self.assertEqual(inside["line"], "failed level=error user.id=7 span_id=0001020304050607 os.x23=23")
         self.assertEqual([inside["labels"][name] for name in ("service.name", "host", "otel.scope.name", "tag")],
                          ["shop", "web1", "cart", "app"])
-        self.assertEqual((outside["line"], outside["labels"]), ("outside", {"host": "127.0.0.1", "tag": "app"}))
+        self.assertEqual((outside["line"], outside["labels"]),
+                         ("outside", {"host": "127.0.0.1", "tag": "app", "source": "app", "oklog.service": "app",
+                                      "oklog.added": "source,oklog.service"}))
 
     def test_all_resource_attributes_are_searchable_and_the_useful_ones_are_labels(self):
         useful = ["service.version", "k8s.cluster.name", "k8s.deployment.name", "deployment.environment.name", "team"]
