@@ -40,6 +40,7 @@
 #include "oklog/query/label_rules.h"
 #include "oklog/query/line_groups.h"
 #include "oklog/query/terminal.h"
+#include "oklog/query/warnings.h"
 
 namespace oklog::cmd {
 namespace {
@@ -395,6 +396,9 @@ env::awaitable<int> add_alert(http::client by, std::string node, std::string nam
   (void)write_out(as_json ? rule_json(*written)
                           : name + ": " + rule.condition() + by_field + restrictions_text(rule) +
                                 topics + "; " + whom_of(rule) + "\n");
+  for (const query_warning& w : query_warnings(api::parameters_of_rule(written->is.text))) {
+    if (w.code == "earlier_service") (void)say_alert("warning: " + w.text, exit_done);
+  }
   const std::string warning = co_await warning_from_lines(by, node, saved, rule.calc.condition());
   if (!warning.empty()) (void)say_alert(warning, exit_done);
   const bool muted = !list_in(parse_json(written->is.text), "mutes").empty();

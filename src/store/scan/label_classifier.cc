@@ -121,7 +121,10 @@ void label_classifier::state::describe(const stream_origin& origin, stream_kind&
   key.append(reinterpret_cast<const char*>(bits.data()), sizeof bits);
   for (const field_condition* const condition : conditions)
     key += condition != nullptr && condition->name().has_fallback(of.by) ? '1' : '0';
-  for (const field_name& name : fields) key += name.format_for(of.by) != nullptr ? '1' : '0';
+  for (const field_name& name : fields) {
+    key += name.format_for(of.by) != nullptr ? '1' : '0';
+    key += name.reads_stated_service(of.by) ? '1' : '0';
+  }
   put_text(key, format != nullptr ? std::string_view(format->name()) : std::string_view());
   if (csv != nullptr) key += *csv;
 }

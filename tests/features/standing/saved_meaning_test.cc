@@ -18,7 +18,7 @@ TEST_CASE("K76: a new rule gets the current label rules only if it depends on th
     CHECK(with_label_rules(rule, saved, true) == saved);
     CHECK(with_label_rules(rule, "", false) == rule);
   }
-  const std::string other = R"({"question":"where=%21service","by":"service_name"})";
+  const std::string other = R"({"question":"where=%21service","by":"level"})";
   CHECK(with_label_rules(other, "", true) == other);
 }
 
