@@ -68,7 +68,7 @@ class FormatNotes(FormatsCase):
         self.n.stop()
         self.n.start()
         self.assertEqual(self.notes(), every)
-        self.do(self.n, "alert add buyers -q paid -by buyer -more-than 0")
+        self.do(self.n, "alert add buyers -q paid -by buyer -more-than 0 -replace")
         self.do(self.n, "alert remove big")
         self.do(self.n, "standing remove copy")
         self.do(self.n, "drop add small -topic web -search amount<2 -yes -anyway")
