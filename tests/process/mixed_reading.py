@@ -61,6 +61,41 @@ class Mixed(cluster.ClusterCase):
         self.assertIn("only a field or label", released.do(self.where, newer, "alert", "add", "a", "-by", "service",
                                                            "-more-than", "9"))
 
+    def test_k76_saved_rules_keep_the_meaning_of_service_after_a_pause_and_config_apply(self):
+        node = self.node(*oklog.QUICK, "-api", oklog.free_address())
+        node.binary = OLDER
+        node.start().forward(b"first\n")
+        oklog.until(lambda: node.lines("-c") == b"1\n", "the first line")
+        if json.loads(node.get("/store/fields?name=service")[2])["none"] == 0 or not released.knows(OLDER, "drop", "-search"):
+            self.skipTest("that version has the fallback, or no drop rules")
+
+        def do(*words):
+            return released.do(self.where, node, *words)
+
+        copy = pathlib.Path(self.where, "copy.log")
+        do("drop", "add", "d", "-topic", "default", "-search", "service=mail", "-yes", "-anyway")
+        do("erase", "-where", "service=pay", "-yes")
+        do("alert", "add", "a", "-by", "service", "-q", "line", "-more-than", "0")
+        do("standing", "add", "s", "-where", "service=cart", f"file:{copy}")
+        node.stop()
+        node.binary = oklog.BIN
+        node.start()
+        for kind, name in (("alert", "a"), ("standing", "s")):
+            do(kind, "pause", name)
+            do(kind, "resume", name)
+        rules = pathlib.Path(self.where, "rules.yaml")
+        rules.write_text(oklog.run("config", "export", "-store", node.api).stdout.decode())
+        do("config", "apply", str(rules), "-yes")
+        self.assertIn("only a field or label",
+                      do("drop", "add", "d", "-topic", "default", "-search", "service=mail", "-yes", "-anyway"))
+        for service in ("mail", "pay", "cart"):
+            node.forward(f"derived line\nservice={service} line\n".encode(), "-label", "app=" + service)
+        oklog.until(lambda: released.read(copy), "the output to send a line")
+        self.assertEqual(released.read(copy), "service=cart line\n")
+        self.assertEqual(node.lines("-c", "-q", "derived"), b"3\n")
+        self.assertEqual(node.lines("-c", "-q", "service=mail"), b"0\n")
+        self.assertNotIn(b"label_rules", node.get("/documents/alert/a")[2])
+
 
 if __name__ == "__main__":
     unittest.main()
