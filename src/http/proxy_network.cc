@@ -3,6 +3,7 @@
 #include "oklog/base/base64.h"
 #include "oklog/base/text.h"
 #include "oklog/env/connect.h"
+#include "oklog/http/url.h"
 
 namespace oklog::http {
 namespace {
@@ -38,6 +39,23 @@ result<> check_proxy_head(std::string_view head, const std::string& login_hint) 
 }
 
 }  // namespace
+
+result<proxy_options> parse_proxy(std::string_view text) {
+  const error wrong = fail(errc::invalid, "expected http://[USER:PASSWORD@]HOST:PORT");
+  if (text.starts_with("http://")) text.remove_prefix(std::string_view("http://").size());
+  if (text.find("://") != text.npos) return wrong;
+  proxy_options proxy;
+  if (const auto at = text.rfind('@'); at != text.npos) {
+    const auto login = percent_decode(text.substr(0, at));
+    if (!login) return wrong;
+    proxy.login = *login;
+    text.remove_prefix(at + 1);
+  }
+  const auto url = parse_url("http://" + std::string(text));
+  if (!url || url->target.size() > 1) return wrong;
+  proxy.at = {url->host, url->port};
+  return proxy;
+}
 
 env::awaitable<result<std::vector<std::string>>> proxy_network::resolve(std::string host) {
   std::vector<std::string> itself(1, host);

@@ -186,9 +186,11 @@ class external_caller final : public env::caller {
 }  // namespace
 
 struct external_client::impl {
-  impl(env::environment e, settings s, const char* ca_setting)
+  impl(env::environment e, settings s, const char* ca_setting,
+       std::optional<http::proxy_options> fixed)
       : how(std::move(s)),
-        proxied(how.contains("proxy")),
+        fixed_proxy(std::move(fixed)),
+        proxied(fixed_proxy || how.contains("proxy")),
         self(setting(how, "plain") == "yes", proxied, ca_setting),
         proxy(e, {}),
         env{e.clock, e.fs, proxied ? proxy : e.net, e.loop, e.random, e.log, &self, e.losses} {}
@@ -198,6 +200,7 @@ struct external_client::impl {
   env::awaitable<result<external_response>> send_by(http::client& by, http::client_request what);
 
   const settings how;
+  const std::optional<http::proxy_options> fixed_proxy;
   const bool proxied;
   external_caller self;
   http::proxy_network proxy;
@@ -231,13 +234,18 @@ result<> external_client::impl::complete(http::client_request& what, bool by_tls
   what.headers.insert(what.headers.end(), more.begin(), more.end());
   what.only_asks = true;
   if (!proxied) return {};
-  TRY_LET(const env::endpoint at, proxy_endpoint(how));
+  auto route = fixed_proxy;
+  if (!route) {
+    TRY_LET(const env::endpoint at, proxy_endpoint(how));
+    route = {at, self.known.proxy_login, proxy_login_hint};
+  }
   // Many proxies allow CONNECT only to port 443, so plain requests do not use it.
-  proxy.configure({at, self.known.proxy_login, proxy_login_hint, by_tls});
+  route->tunnels = by_tls;
+  proxy.configure(*route);
   what.to_proxy = !by_tls;
-  if (what.to_proxy && !self.known.proxy_login.empty()) {
+  if (what.to_proxy && !route->login.empty()) {
     what.headers.push_back({"Proxy-Authorization", "Basic "});
-    append_base64(what.headers.back().value, self.known.proxy_login);
+    append_base64(what.headers.back().value, route->login);
   }
   return {};
 }
@@ -255,8 +263,9 @@ env::awaitable<result<external_response>> external_client::impl::send_by(
   co_return out;
 }
 
-external_client::external_client(env::environment env, settings how, const char* ca_setting)
-    : impl_(std::make_unique<impl>(env, std::move(how), ca_setting)) {}
+external_client::external_client(env::environment env, settings how, const char* ca_setting,
+                                 std::optional<http::proxy_options> fixed_proxy)
+    : impl_(std::make_unique<impl>(env, std::move(how), ca_setting, std::move(fixed_proxy))) {}
 external_client::~external_client() = default;
 external_client::external_client(external_client&&) noexcept = default;
 

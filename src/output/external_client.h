@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "oklog/base/backoff.h"
 #include "oklog/env/address.h"
 #include "oklog/http/client.h"
+#include "oklog/http/proxy_network.h"
 #include "oklog/output/output.h"
 
 namespace oklog::output {
@@ -35,8 +37,10 @@ class external_client {
   //   plain           If "yes", secrets are also sent over unencrypted connections. By default,
   //                   they are sent only over TLS or to this machine.
   // Other settings are ignored. Files are read before the first request, and again after a 401 or
-  // 403. Errors refer to ca.file as `ca_setting`.
-  external_client(env::environment env, settings how, const char* ca_setting = "ca.file");
+  // 403. Errors refer to ca.file as `ca_setting`. If `fixed_proxy` is given, it replaces the
+  // `proxy` settings.
+  external_client(env::environment env, settings how, const char* ca_setting = "ca.file",
+                  std::optional<http::proxy_options> fixed_proxy = std::nullopt);
   ~external_client();
   external_client(external_client&&) noexcept;
 

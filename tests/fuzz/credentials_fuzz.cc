@@ -74,7 +74,7 @@ class test_issuer {
 
 bool admits(std::string_view token, const signon::key_set& keys) {
   const node::oidc_options expected{
-      "https://id.example", "oklog, logs", "realm.roles", "", "oklog", "", "", ""};
+      "https://id.example", "oklog, logs", "realm.roles", "", "oklog", "", "", "", ""};
   const auto verdict = signon::check_token(token, keys, expected, now);
   const auto user = signon::check_id_token(token, keys, expected, {"nonce", ""}, now);
   ASSERT(!user || verdict.index() == 0, "a sign-in accepts only tokens that a request could use");

@@ -59,6 +59,7 @@ error login_failure(const signon::provider_options& provider, const signon::oaut
   std::string text = "cannot sign in at " + excerpt(provider.issuer) + ": " + e.message;
   if (e.kind == oauth_failure::unreachable) {
     text += ". Try again later, or use an oklog token in the meantime";
+    if (provider.proxy.empty()) text += ". If this machine needs an HTTP proxy, add -oidc.proxy";
   } else if (e.kind == oauth_failure::access_denied) {
     text += ". Run this command again, and approve the request in the browser";
   } else if (e.kind == oauth_failure::expired_token) {
@@ -156,6 +157,8 @@ env::awaitable<result<std::string>> sign_in(env::environment env, std::string ba
       !(settings.issuer.starts_with("https:") || is_on_this_machine(base))) {
     co_return fail(errc::invalid, "the node's -oidc.issuer is not an https URL");
   }
+  const result<> usable = signon::check_provider_proxy(login.provider.proxy, settings.issuer);
+  if (!usable) co_return with_context("-oidc.proxy", usable.error());
   login.provider.issuer = settings.issuer;
   login.provider.client_id = settings.client_id;
   auto early_lock = co_await lock_logins(env);
@@ -238,7 +241,13 @@ int run_login(const std::vector<std::string>& args) {
   declare_tls(f, who);
   f.add("oidc.ca", login.provider.ca_file,
         "file with a private CA certificate to trust for the identity provider");
+  f.add("oidc.proxy", login.provider.proxy,
+        "connect to the identity provider through this HTTP proxy, such as http://proxy:3128; "
+        "later commands use the same proxy to renew the sign-in");
   if (auto code = f.parse(args)) return *code;
+  if (const auto valid = signon::check_provider_proxy(login.provider.proxy, ""); !valid) {
+    return f.wrong("oidc.proxy", valid.error().what);
+  }
   for (const std::string& address : store_addresses(store)) {
     auto url = store_url(address);
     if (!url) return f.wrong("store", url.error().what);

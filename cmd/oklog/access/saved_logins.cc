@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cmd/oklog/credentials.h"
+#include "features/signon/issuer_keys.h"
 #include "oklog/access/token.h"
 #include "oklog/base/ascii.h"
 #include "oklog/base/base64.h"
@@ -29,6 +30,7 @@ constexpr json_struct saved_login_json([](auto& f, auto& login) {
   f("issuer", login.provider.issuer);
   f("client_id", login.provider.client_id);
   f.optional("ca_file", login.provider.ca_file);
+  f.optional("proxy", login.provider.proxy);
   f("subject", login.subject);
   f("id_token", login.id_token);
   f("refresh_token", login.refresh_token);
@@ -137,10 +139,11 @@ result<saved_logins> read_logins(env::filesystem& fs) {
   const auto text = env::read_secret_file(fs, path, logins_bytes_max);
   if (!text && text.error().code == errc::not_found) return all;
   if (!text) return with_context("cannot read your sign-in", text.error());
-  if (logins_json.read(parse_json(*text), all) &&
-      std::ranges::all_of(all, fits_in_header, &saved_login::id_token)) {
-    return all;
-  }
+  const auto is_valid = [](const saved_login& login) {
+    return fits_in_header(login.id_token) &&
+           signon::check_provider_proxy(login.provider.proxy, login.provider.issuer).has_value();
+  };
+  if (logins_json.read(parse_json(*text), all) && std::ranges::all_of(all, is_valid)) return all;
   return fail(errc::corruption, excerpt(path) + " is damaged. Delete it, then run `oklog login`");
 }
 

@@ -8,6 +8,7 @@
 #include "features/bucket/s3/pod_role.h"
 #include "oklog/base/ascii.h"
 #include "oklog/base/text.h"
+#include "oklog/http/proxy_network.h"
 #include "oklog/http/url.h"
 #include "oklog/query/terminal.h"
 
@@ -53,25 +54,6 @@ std::string proxy_of_environment(const http::url& server) {
   if (is_exempt_from_proxy(server)) return "";
   return server.tls ? proxy_variable("https_proxy", "HTTPS_PROXY")
                     : proxy_variable("http_proxy", "HTTP_PROXY");
-}
-
-// Parses "[http://][USER:PASSWORD@]HOST[:PORT]". Errors omit the text, which may have a password.
-result<bucket::proxy_address> parse_proxy(std::string_view text) {
-  const error wrong = fail(errc::invalid, "expected http://[USER:PASSWORD@]HOST:PORT");
-  if (text.starts_with("http://")) text.remove_prefix(std::string_view("http://").size());
-  if (text.find("://") != text.npos) return wrong;
-  bucket::proxy_address proxy;
-  if (const auto at = text.rfind('@'); at != text.npos) {
-    const auto login = http::percent_decode(text.substr(0, at));
-    if (!login) return wrong;
-    proxy.login = *login;
-    text.remove_prefix(at + 1);
-  }
-  const auto url = http::parse_url("http://" + std::string(text));
-  if (!url || url->target.size() > 1) return wrong;
-  proxy.host = url->host;
-  proxy.port = url->port;
-  return proxy;
 }
 
 // Warns about environment variables that oklog ignores, because other S3 tools honor them.
@@ -135,12 +117,14 @@ std::optional<int> bucket_flags::read(const flags& f, const bucket::location& wh
 std::optional<int> bucket_flags::read_proxy(const flags& f, bucket::client_options& to) const {
   const std::string text = proxy_ == "env" ? proxy_of_environment(bucket_server(to)) : proxy_;
   if (text.empty()) return std::nullopt;
-  const auto proxy = parse_proxy(text);
+  const auto proxy = http::parse_proxy(text);
   if (!proxy) {
     const std::string where = proxy_ == "env" ? " in the environment" : ", or env";
     return f.wrong("bucket.proxy", proxy.error().what + where);
   }
-  to.proxy = *proxy;
+  to.proxy.host = proxy->at.ip;
+  to.proxy.port = proxy->at.port;
+  to.proxy.login = proxy->login;
   return std::nullopt;
 }
 

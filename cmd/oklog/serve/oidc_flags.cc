@@ -13,6 +13,9 @@ std::optional<int> check_oidc_clients(const flags& f, const node::config& config
   if (oidc.client_id.empty() && !oidc.client_secret_file.empty()) {
     return f.wrong("oidc.client-secret-file", "has no effect without -oidc.client-id");
   }
+  if (oidc.client_id.empty() && oidc.groups_from_userinfo) {
+    return f.wrong("oidc.groups-from-userinfo", "has no effect without -oidc.client-id");
+  }
   if (oidc.client_id.empty() && oidc.cli_client_id.empty() && !oidc.scopes.empty()) {
     return f.wrong("oidc.scopes", "has no effect without -oidc.client-id or -oidc.cli-client-id");
   }
@@ -59,6 +62,14 @@ void declare_oidc(flags& f, node::oidc_options& oidc) {
         "the client ID of a proxy or Grafana; separate several with commas");
   f.add("oidc.groups-claim", oidc.groups_claim,
         "token claim that lists a user's groups, such as roles or realm_access.roles");
+  f.add("oidc.groups-from-userinfo", oidc.groups_from_userinfo,
+        "read -oidc.groups-claim from the provider's UserInfo endpoint when a user signs in to the "
+        "web UI; oklog login still needs the claim in the ID token");
+  f.add("oidc.groups-from-keys", oidc.groups_from_keys,
+        "if -oidc.groups-claim is an object, as Zitadel's roles are, use its keys as the groups");
+  f.add("oidc.proxy", oidc.proxy,
+        "connect to the issuer through this HTTP proxy, such as http://proxy:3128 or "
+        "http://USER:PASSWORD@proxy:3128");
   f.add("oidc.ca", oidc.ca_file,
         "PEM file with the certificate authorities that verify the issuer (default: those that "
         "this system trusts)");
@@ -68,7 +79,8 @@ std::optional<int> check_oidc(const flags& f, const node::config& config) {
   const node::oidc_options& oidc = config.oidc;
   if (oidc.issuer.empty()) {
     for (const char* name : {"oidc.audience", "oidc.groups-claim", "oidc.ca", "oidc.client-id",
-                             "oidc.client-secret-file", "oidc.cli-client-id", "oidc.scopes"}) {
+                             "oidc.client-secret-file", "oidc.cli-client-id", "oidc.scopes",
+                             "oidc.groups-from-userinfo", "oidc.groups-from-keys", "oidc.proxy"}) {
       if (f.given(name)) return f.wrong(name, "has no effect without -oidc.issuer");
     }
     return std::nullopt;
@@ -94,6 +106,9 @@ std::optional<int> check_oidc(const flags& f, const node::config& config) {
     return f.wrong("oidc.groups-claim", "expected the name of a claim");
   if (!oidc.ca_file.empty() && oidc.issuer.starts_with("http:")) {
     return f.wrong("oidc.ca", "has no effect unless -oidc.issuer begins with https://");
+  }
+  if (const auto valid = signon::check_provider_proxy(oidc.proxy, oidc.issuer); !valid) {
+    return f.wrong("oidc.proxy", valid.error().what);
   }
   return check_oidc_clients(f, config);
 }

@@ -34,6 +34,7 @@ enum class groups_claim {
   present,
   missing,
   omitted,  // The issuer left the list out because it is too long.
+  object,   // The claim is an object, and -oidc.groups-from-keys is not set.
 };
 
 // The claims of a verified single sign-on token.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "oklog/env/env.h"
@@ -16,6 +17,9 @@ struct proxy_options {
   // If false, no CONNECT tunnel is made, so requests must set client_request::to_proxy.
   bool tunnels = true;
 };
+
+// Parses [http://][USER:PASSWORD@]HOST:PORT. The error never quotes the text.
+result<proxy_options> parse_proxy(std::string_view text);
 
 class proxy_network final : public env::network {
  public:

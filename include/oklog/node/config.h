@@ -120,6 +120,10 @@ struct oidc_options {
   std::string client_secret_file;  // Empty for a public client.
   std::string scopes;              // Requested in addition to the standard ones.
   std::string cli_client_id;       // The public client that "oklog login" uses.
+
+  std::string proxy;                  // The URL of an HTTP proxy, which may contain a password.
+  bool groups_from_userinfo = false;  // This applies only to the web UI's sign-in.
+  bool groups_from_keys = false;      // If true, an object's keys count as groups.
 };
 
 inline constexpr std::size_t stream_memory_default = 1'000'000;

@@ -1,5 +1,6 @@
 #include "features/signon/issuer_keys.h"
 
+#include <optional>
 #include <utility>
 
 #include "oklog/base/json.h"
@@ -30,6 +31,11 @@ result<std::string> address_of_keys(std::string_view discovery, const std::strin
   std::string url = text_in(said, "jwks_uri");
   if (url.empty()) return fail(errc::invalid, "the issuer's OpenID configuration has no jwks_uri");
   if (const std::string name = text_in(said, "issuer"); name != issuer) {
+    if (name.find("{tenantid}") != std::string::npos) {
+      return fail(errc::invalid,
+                  "the issuer serves several tenants. In -oidc.issuer, replace \"common\" or "
+                  "\"organizations\" with your tenant's ID");
+    }
     return fail(errc::invalid, "the issuer's OpenID configuration gives its name as \"" +
                                    excerpt(name, 200) +
                                    "\". Set -oidc.issuer to exactly that value");
@@ -47,12 +53,34 @@ bool is_safe_source(std::string_view url) {
   return where->tls || where->host == "localhost" || (address && address->is_loopback());
 }
 
+result<> check_provider_proxy(std::string_view proxy, std::string_view issuer) {
+  if (proxy.empty()) return {};
+  if (!proxy.starts_with("http://")) {
+    return fail(errc::invalid, "expected http://[USER:PASSWORD@]HOST:PORT");
+  }
+  TRY_LET(const http::proxy_options parsed, http::parse_proxy(proxy));
+  if (issuer.starts_with("http:") && !is_safe_source("http://" + format(parsed.at))) {
+    return fail(errc::invalid, "a proxy on another machine needs an issuer that uses https://");
+  }
+  return {};
+}
+
+output::external_client provider_client(env::environment env, const std::string& ca_file,
+                                        std::string_view proxy) {
+  std::optional<http::proxy_options> route;
+  if (!proxy.empty()) {
+    route = http::parse_proxy(proxy).value();
+    route->login_hint = "set -oidc.proxy to http://USER:PASSWORD@HOST:PORT";
+  }
+  return {env, {{"ca.file", ca_file}}, "-oidc.ca", std::move(route)};
+}
+
 issuer_keys::issuer_keys(env::environment env, const node::oidc_options& options,
                          std::string directory)
     : env_(env),
       issuer_(options.issuer),
       directory_(std::move(directory)),
-      client_(env, {{"ca.file", options.ca_file}}, ca_flag),
+      client_(provider_client(env, options.ca_file, options.proxy)),
       asked_(env.loop),
       fetched_(env.loop) {}
 

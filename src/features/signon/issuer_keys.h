@@ -15,7 +15,12 @@ namespace oklog::signon {
 // Returns true if responses from the URL cannot be altered in transit (HTTPS or loopback).
 bool is_safe_source(std::string_view url);
 
-inline constexpr const char* ca_flag = "-oidc.ca";
+// Validates the value of -oidc.proxy, which may be empty. `issuer` is empty if it is not known yet.
+result<> check_provider_proxy(std::string_view proxy, std::string_view issuer);
+
+// Returns a client for requests to the provider. `proxy` must have passed check_provider_proxy().
+output::external_client provider_client(env::environment env, const std::string& ca_file,
+                                        std::string_view proxy);
 
 // Returns the URL of the issuer's OpenID configuration.
 std::string discovery_url(std::string_view issuer);

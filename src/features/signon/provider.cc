@@ -57,6 +57,15 @@ duration seconds_in(const json& object, std::string_view name, double fallback) 
       static_cast<int>(std::clamp(given > 0 ? given : fallback, 1., 3600.)));
 }
 
+bool is_one_ascii_word(std::string_view text) {
+  return !text.empty() && std::ranges::all_of(text, [](char c) { return c > ' ' && c < 0x7f; });
+}
+
+bool is_safe_endpoint(std::string_view url, std::string_view issuer) {
+  return is_safe_source(url) && (url.starts_with("https:") || issuer.starts_with("http:")) &&
+         is_one_ascii_word(url);
+}
+
 }  // namespace
 
 result<provider_endpoints> parse_endpoints(std::string_view discovery, const std::string& issuer) {
@@ -69,16 +78,16 @@ result<provider_endpoints> parse_endpoints(std::string_view discovery, const std
         std::pair{"device_authorization_endpoint", &found.device_authorization},
         std::pair{"revocation_endpoint", &found.revocation}}) {
     *url = text_in(document, name);
-    const bool safe = is_safe_source(*url) &&
-                      (url->starts_with("https:") || issuer.starts_with("http:")) &&
-                      std::ranges::all_of(*url, [](char c) { return c > ' ' && c < 0x7f; });
-    if (url->empty() || safe) continue;
+    if (url->empty() || is_safe_endpoint(*url, issuer)) continue;
     return fail(errc::invalid,
                 std::string("the issuer's ").append(name).append(" is not an https URL"));
   }
   if (found.token.empty()) {
     return fail(errc::invalid, "the issuer's OpenID configuration has no token_endpoint");
   }
+  // Most nodes never use this endpoint, so an unsafe address is an error only in user_info().
+  found.userinfo = text_in(document, "userinfo_endpoint");
+  if (!is_safe_endpoint(found.userinfo, issuer)) found.userinfo.clear();
   // Basic authentication is the default, so the form is used only if the provider requires it.
   const auto methods = texts_in(document, "token_endpoint_auth_methods_supported");
   found.secret_in_form = std::ranges::count(methods, "client_secret_basic") == 0 &&
@@ -112,7 +121,7 @@ oauth_result<json> parse_oauth_response(unsigned status, std::string_view body,
 provider::provider(env::environment env, provider_options options)
     : env_(env),
       options_(std::move(options)),
-      client_(env, {{"ca.file", options_.ca_file}}, ca_flag) {}
+      client_(provider_client(env, options_.ca_file, options_.proxy)) {}
 
 env::awaitable<oauth_result<output::external_response>> provider::send(
     http::client_request request) {
@@ -193,7 +202,8 @@ env::awaitable<oauth_result<token_response>> provider::request_tokens(oauth_form
   if (!body.is_object()) {
     co_return oauth_error{oauth_failure::unreachable, "the provider's response is not valid JSON"};
   }
-  co_return token_response{text_in(body, "id_token"), text_in(body, "refresh_token")};
+  co_return token_response{text_in(body, "id_token"), text_in(body, "refresh_token"),
+                           text_in(body, "access_token")};
 }
 
 env::awaitable<oauth_result<token_response>> provider::renew(std::string refresh_token) {
@@ -221,6 +231,32 @@ env::awaitable<oauth_result<device_grant>> provider::authorize_device(std::strin
                           "the provider's response has no device code, user code or address"};
   }
   co_return grant;
+}
+
+env::awaitable<oauth_result<json>> provider::user_info(std::string access_token) {
+  CO_TRY_LET(const auto known, co_await endpoints());
+  if (known.userinfo.empty() || !is_one_ascii_word(access_token)) {
+    co_return oauth_error{oauth_failure::misconfigured,
+                          std::string("-oidc.groups-from-userinfo is set, but the provider ") +
+                              (known.userinfo.empty() ? "has no userinfo_endpoint with an https URL"
+                                                      : "issued no usable access token")};
+  }
+  http::client_request request;
+  request.url = known.userinfo;
+  request.headers.push_back({"Authorization", "Bearer " + access_token});
+  CO_TRY_LET(const auto response, co_await send(std::move(request)));
+  if (response.status != 200) {
+    co_return oauth_error{
+        is_outage(response.status) ? oauth_failure::unreachable : oauth_failure::other,
+        "the UserInfo endpoint responded with status " + std::to_string(response.status)};
+  }
+  json claims = parse_json(std::string_view(response.body).substr(0, provider_response_bytes_max));
+  if (!claims.is_object()) {
+    co_return oauth_error{oauth_failure::misconfigured,
+                          "the UserInfo response is not a JSON object of at most 1 MiB. "
+                          "-oidc.groups-from-userinfo does not support signed responses"};
+  }
+  co_return oauth_result<json>(boost::system::in_place_value, std::move(claims));
 }
 
 env::awaitable<oauth_result<bool>> provider::revoke(std::string refresh_token) {

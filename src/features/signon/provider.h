@@ -18,6 +18,7 @@ struct provider_endpoints {
   std::string token;
   std::string device_authorization;
   std::string revocation;
+  std::string userinfo;
   bool secret_in_form = false;  // If false, the secret is sent with Basic authentication.
   bool sends_issuer = false;    // If true, authorization responses contain `iss` (RFC 9207).
 };
@@ -46,10 +47,10 @@ struct oauth_error {
 template <class T>
 using oauth_result = boost::system::result<T, oauth_error>;
 
-// The access token is omitted, because oklog identifies users only by their ID tokens.
 struct token_response {
   std::string id_token;       // May be empty, especially after a renewal.
   std::string refresh_token;  // If this is empty after a renewal, the old one remains valid.
+  std::string access_token;   // This is used only to request UserInfo, and is never saved.
 };
 
 // The response to a device authorization request (RFC 8628, section 3.2). The provider chooses the
@@ -75,6 +76,7 @@ struct provider_options {
   std::string client_id;
   std::string client_secret_file;  // Empty for a public client. It is read for each request.
   std::string ca_file;             // If this is empty, the system's authorities are trusted.
+  std::string proxy;               // If this is empty, the provider is contacted directly.
 };
 
 // Each call first discovers the endpoints if necessary, and waits at most 10 seconds per request.
@@ -92,6 +94,8 @@ class provider {
   env::awaitable<oauth_result<token_response>> renew(std::string refresh_token);
   // `more` may contain further parameters, such as a PKCE challenge.
   env::awaitable<oauth_result<device_grant>> authorize_device(std::string scopes, oauth_form more);
+  // Returns the claims from the UserInfo endpoint. The caller must check their subject.
+  env::awaitable<oauth_result<json>> user_info(std::string access_token);
   // Returns false if the provider has no revocation endpoint.
   env::awaitable<oauth_result<bool>> revoke(std::string refresh_token);
 

@@ -102,7 +102,9 @@ authorizer::authorizer(env::environment env, const config& c, const cluster_keys
       keys_(keys),
       members_(members),
       without_groups_claim_(std::string(denied::needs_groups_claim.sentence) + " \"" +
-                            c.oidc.groups_claim + "\""),
+                            c.oidc.groups_claim +
+                            "\". The claim must be in the ID token, because "
+                            "-oidc.groups-from-userinfo applies only to the web UI's sign-in"),
       audit_(env, registry),
       failed_tokens_(seed_of(c.access.own_key)),
       refused_(registry.make_counter("oklog_access_refused_total",
@@ -169,6 +171,7 @@ refusal authorizer::refuse(const refusal& why, std::string_view ip, std::string_
 refusal authorizer::refusal_for_groups(const access::person& who) const {
   if (who.claim == access::groups_claim::present) return denied::needs_group;
   if (who.claim == access::groups_claim::omitted) return denied::needs_fewer_groups;
+  if (who.claim == access::groups_claim::object) return denied::needs_groups_list;
   refusal named = denied::needs_groups_claim;
   named.sentence = without_groups_claim_;
   return named;

@@ -75,6 +75,12 @@ inline constexpr http::refusal token_issuer{401, "the token's issuer does not ma
                                             "token_issuer"};
 inline constexpr http::refusal token_audience{
     401, "the token's audience does not match -oidc.audience", "token_audience"};
+// This is a more detailed form of token_audience, so it has the same code and is not in `all`.
+inline constexpr http::refusal token_of_other_client{
+    401,
+    "the token was issued to another application. To accept that application's tokens, add its "
+    "client ID to -oidc.audience",
+    "token_audience"};
 inline constexpr http::refusal token_early{
     401, "the token is not valid yet. Check that the clocks of the node and the issuer agree",
     "token_early"};
@@ -87,6 +93,12 @@ inline constexpr http::refusal needs_groups_claim{
     403,
     "your token lists no groups. Configure the issuer to add them, or correct -oidc.groups-claim. "
     "The token has no claim named",
+    "needs_groups_claim"};
+// This is a more detailed form of needs_groups_claim, so it has the same code and is not in `all`.
+inline constexpr http::refusal needs_groups_list{
+    403,
+    "the claim that -oidc.groups-claim selects is an object instead of a list. To use its keys as "
+    "groups, set -oidc.groups-from-keys on the nodes",
     "needs_groups_claim"};
 inline constexpr http::refusal needs_fewer_groups{
     403,

@@ -48,10 +48,21 @@ sign_in_result<std::vector<std::string>> session_issuer::groups_with_access(
     return sign_in_failure{failure_kind::refused,
                            user.name + " has no access: " + std::string(reason), std::move(remedy)};
   };
+  if (user.claim == access::groups_claim::missing) {
+    const node::oidc_options& options = core_.settings.oidc;
+    const bool asked = options.groups_from_userinfo;
+    return refuse(
+        std::string("oklog looks for groups in the claim that -oidc.groups-claim selects, but ") +
+            (asked ? "the ID token and UserInfo have" : "the ID token has") +
+            " no claim named \"" + options.groups_claim + "\"",
+        std::string("An administrator must add the claim at the provider, or correct that "
+                    "flag. Some providers include groups only for a scope that is listed in "
+                    "-oidc.scopes, or omit the claim for a user who has no groups.") +
+            (asked ? "" : " If only UserInfo lists the groups, set -oidc.groups-from-userinfo."));
+  }
   if (user.claim != access::groups_claim::present) {
     return refuse(core_.auth.refusal_for_groups(user).sentence,
-                  "Some providers include groups only for a scope that is listed in -oidc.scopes, "
-                  "or omit the claim for a user who has no groups.");
+                  "Ask an administrator to make this change.");
   }
   if (!may_read) {
     return refuse(digests.empty() ? core_.auth.refusal_for_groups(user).sentence
@@ -82,8 +93,13 @@ env::awaitable<session_outcome> session_issuer::apply(web_session session, token
     co_await keys_.refresh();
   }
   const wall_time now = core_.env.clock.now();
-  const auto user = check_id_token(tokens.id_token, keys_.known(), options,
-                                   {session.nonce, session.subject}, now);
+  auto user = check_id_token(tokens.id_token, keys_.known(), options,
+                             {session.nonce, session.subject}, now);
+  if (user && options.groups_from_userinfo) {
+    const auto claims = co_await provider_.user_info(std::move(tokens.access_token));
+    if (!claims) co_return failed_with(std::move(session), explain(claims.error(), redirect_uri_));
+    user = with_user_info(std::move(*user), *claims, options);
+  }
   if (!user) co_return failed_with(std::move(session), user.error());
   auto groups = groups_with_access(user->person);
   if (!groups) co_return failed_with(std::move(session), groups.error());

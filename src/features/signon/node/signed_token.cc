@@ -9,6 +9,7 @@
 #include "oklog/base/base64.h"
 #include "oklog/base/json.h"
 #include "oklog/base/text.h"
+#include "oklog/query/terminal.h"
 
 namespace oklog::signon {
 namespace {
@@ -50,11 +51,27 @@ std::vector<std::string> list_claim(const json& claims, std::string_view name) {
   return texts;
 }
 
+std::vector<std::string> groups_in(const json& claims, const node::oidc_options& options) {
+  const json* const claim = find_claim(claims, options.groups_claim);
+  if (claim == nullptr || !claim->is_object() || !options.groups_from_keys) {
+    return list_claim(claims, options.groups_claim);
+  }
+  std::vector<std::string> keys;
+  for (const auto& [key, value] : claim->items()) {
+    if (!value.is_null() && value != false) keys.push_back(key);
+  }
+  return keys;
+}
+
 // If a person has too many groups, Entra ID replaces the claim with _claim_names or hasgroups.
-access::groups_claim state_of_groups(const json& claims, std::string_view name) {
+access::groups_claim state_of_groups(const json& claims, const node::oidc_options& options) {
+  const std::string_view name = options.groups_claim;
   const json* const claim = find_claim(claims, name);
   if (claim != nullptr && (claim->is_string() || claim->is_array())) {
     return access::groups_claim::present;
+  }
+  if (claim != nullptr && claim->is_object()) {
+    return options.groups_from_keys ? access::groups_claim::present : access::groups_claim::object;
   }
   const bool omitted = member_in(claims, "_claim_names").contains(name) ||
                        (name == "groups" && claims.contains("hasgroups"));
@@ -75,11 +92,27 @@ std::string person_name(const json& claims) {
   return {};
 }
 
-bool is_our_audience(std::string_view audience, const node::oidc_options& expected) {
+bool is_listed_audience(std::string_view audience, const node::oidc_options& expected) {
   const auto is_listed = [audience](std::string_view ours) { return trim(ours) == audience; };
+  return !audience.empty() && std::ranges::any_of(split(expected.audience, ','), is_listed);
+}
+
+bool is_our_audience(std::string_view audience, const node::oidc_options& expected) {
   return !audience.empty() &&
          (audience == expected.client_id || audience == expected.cli_client_id ||
-          std::ranges::any_of(split(expected.audience, ','), is_listed));
+          is_listed_audience(audience, expected));
+}
+
+// Some providers list all related clients as audiences. The client that received the token is then
+// in `azp`, or in `client_id` if the token is an access token (RFC 9068).
+bool belongs_to_other_client(const json& claims, const node::oidc_options& expected) {
+  const auto is_listed = [&](const std::string& name) {
+    return is_listed_audience(name, expected);
+  };
+  const auto is_ours = [&](const std::string& name) { return is_our_audience(name, expected); };
+  const auto clients = list_claim(claims, claims.contains("azp") ? "azp" : "client_id");
+  return !std::ranges::all_of(clients, is_ours) &&
+         std::ranges::none_of(list_claim(claims, "aud"), is_listed);
 }
 
 std::optional<http::refusal> check_claims(const json& claims, const node::oidc_options& expected,
@@ -87,6 +120,7 @@ std::optional<http::refusal> check_claims(const json& claims, const node::oidc_o
   if (text_in(claims, "iss") != expected.issuer) return denied::token_issuer;
   const auto is_ours = [&](const std::string& name) { return is_our_audience(name, expected); };
   if (std::ranges::none_of(list_claim(claims, "aud"), is_ours)) return denied::token_audience;
+  if (belongs_to_other_client(claims, expected)) return denied::token_of_other_client;
   if (now >= time_claim(claims, "exp")) return denied::token_expired;
   if (now + issuer_ahead_max < time_claim(claims, "nbf")) return denied::token_early;
   return std::nullopt;
@@ -115,6 +149,21 @@ sign_in_failure invalid_token(std::string_view cause, const char* remedy) {
   return {failure_kind::refused, std::string(cause), remedy};
 }
 
+sign_in_failure audience_failure(const json& claims, const node::oidc_options& expected) {
+  std::string others;
+  for (const std::string& name : list_claim(claims, "aud")) {
+    if (!is_our_audience(name, expected)) others.append(others.empty() ? "" : ",").append(name);
+  }
+  return invalid_token("the ID token was issued for an audience other than -oidc.client-id" +
+                           (others.empty() ? "" : " (" + excerpt(others, 300) + ")"),
+                       "If the provider adds further audiences, an administrator must list them "
+                       "in -oidc.audience. oklog then accepts all tokens for those audiences.");
+}
+
+std::string subject_hash(const json& claims) {
+  return base64url(access::as_text(access::sha256(text_in(claims, "sub"))));
+}
+
 }  // namespace
 
 node::sign_on::verdict check_token(std::string_view token, const key_set& keys,
@@ -132,8 +181,8 @@ node::sign_on::verdict check_token(std::string_view token, const key_set& keys,
   }
   if (const auto no = check_claims(claims, expected, now)) return *no;
   if (!keys.has_signed(token.substr(0, token.rfind('.')), s)) return denied::token_signature;
-  return access::person{std::move(name), list_claim(claims, expected.groups_claim),
-                        time_claim(claims, "exp"), state_of_groups(claims, expected.groups_claim)};
+  return access::person{std::move(name), groups_in(claims, expected), time_claim(claims, "exp"),
+                        state_of_groups(claims, expected)};
 }
 
 bool needs_other_key(std::string_view token, const key_set& keys,
@@ -171,19 +220,33 @@ sign_in_result<verified_user> check_id_token(std::string_view token, const key_s
     return invalid_token(refusal->sentence, check_client);
   }
   if (refusal != nullptr || !is_only_for_client(claims, expected)) {
-    return invalid_token("the ID token was issued for an audience other than -oidc.client-id",
-                         "If the provider adds further audiences, an administrator must list them "
-                         "in -oidc.audience.");
+    return audience_failure(claims, expected);
   }
   const bool is_first = binding.subject.empty();
   if ((is_first || claims.contains("nonce")) && text_in(claims, "nonce") != binding.nonce) {
     return invalid_token("the ID token's nonce belongs to another sign-in", "Sign in again.");
   }
-  std::string subject = base64url(access::as_text(access::sha256(text_in(claims, "sub"))));
+  std::string subject = subject_hash(claims);
   if (!is_first && subject != binding.subject) {
     return invalid_token("the renewed ID token belongs to another user", "Sign in again.");
   }
   return verified_user{std::get<access::person>(std::move(verdict)), std::move(subject)};
+}
+
+sign_in_result<verified_user> with_user_info(verified_user user, const json& claims,
+                                             const node::oidc_options& expected) {
+  if (subject_hash(claims) != user.subject) {
+    return invalid_token("the UserInfo response and the ID token have different sub claims",
+                         "An administrator must check the client at the provider.");
+  }
+  // Providers that omit the groups from the ID token usually omit the user's name too.
+  const bool is_unnamed = user.person.name == text_in(claims, "sub");
+  if (is_unnamed) user.person.name = person_name(claims);
+  const access::groups_claim state = state_of_groups(claims, expected);
+  if (state == access::groups_claim::missing) return user;
+  user.person.groups = groups_in(claims, expected);
+  user.person.claim = state;
+  return user;
 }
 
 }  // namespace oklog::signon

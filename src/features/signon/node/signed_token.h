@@ -7,6 +7,7 @@
 #include "features/signon/key_set.h"
 #include "features/signon/node/sign_in_failure.h"
 #include "node/access/sign_on.h"
+#include "oklog/base/json.h"
 #include "oklog/node/config.h"
 
 namespace oklog::signon {
@@ -37,5 +38,10 @@ struct verified_user {
 sign_in_result<verified_user> check_id_token(std::string_view token, const key_set& keys,
                                              const node::oidc_options& expected,
                                              const token_binding& binding, wall_time now);
+
+// Replaces the user's groups with those in a UserInfo response, if it has the groups claim. Fails
+// if the response describes another user (OpenID Connect Core, section 5.3.2).
+sign_in_result<verified_user> with_user_info(verified_user user, const json& claims,
+                                             const node::oidc_options& expected);
 
 }  // namespace oklog::signon

@@ -18,7 +18,8 @@ namespace {
 using namespace node_test;
 using namespace std::chrono_literals;
 
-const node::oidc_options local_issuer{"http://127.0.0.1:80", "oklog", "groups", "", "", "", "", ""};
+const node::oidc_options local_issuer{
+    "http://127.0.0.1:80", "oklog", "groups", "", "", "", "", "", ""};
 const wall_time tokens_end = from_unix_ms(2'000'000'000'000);
 
 json signed_sample(const char* name) {
