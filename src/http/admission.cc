@@ -177,6 +177,10 @@ void admission::record(const request& req, std::string_view method, const route*
   const std::string path = found != nullptr ? found->label() : "unmatched";
   metrics_.observe(method, path, out.status(), env_.clock.boot() - started);
   const unsigned status = refused ? refused->status : out.status();
+  if (state_.keeper != nullptr && req.path.starts_with('/')) {
+    const route* const to = found != nullptr ? found : routes_.find(req.method, req.path).found;
+    if (to != nullptr) state_.keeper->finish(req, *to, {status, !refused && !out.complete()});
+  }
   if (status >= 400 && state_.on_failure && req.path.starts_with('/')) {
     const failed_request failed{req, routes_.find(req.method, req.path), refused, status};
     state_.on_failure(failed);

@@ -73,8 +73,8 @@ class admission {
   env::awaitable<void> refuse(refusal why, const router::match& match, responder& out) const;
   // Sends an error if the handler of `found` has ended without a response.
   env::awaitable<void> ensure_response(const route& found, responder& out) const;
-  // Records a finished request in the metrics, reports a failure to the server's observer, and logs
-  // the request if the node was too busy to serve it.
+  // Reports a finished request to the metrics and the gate, reports a failure to the server's
+  // observer, and logs the request if the node was too busy to serve it.
   void record(const request& req, std::string_view method, const route* found,
               const std::optional<refusal>& refused, const responder& out, boot_time started);
 

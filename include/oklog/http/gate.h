@@ -17,6 +17,11 @@ struct refusal {
   std::string_view code = {};  // If not empty, this code is sent in X-Oklog-Refusal.
 };
 
+struct request_outcome {
+  unsigned status = 0;       // This is 0 if no response was begun.
+  bool interrupted = false;  // True if the client did not get a complete response.
+};
+
 class gate {
  public:
   virtual ~gate() = default;
@@ -28,6 +33,8 @@ class gate {
   virtual bool may_stay(const request& r) = 0;
   // Called before admit(), so that the gate can wait briefly for data that admit() needs.
   virtual env::awaitable<void> prepare(const request& /*r*/) { co_return; }
+  // Called once for each request that has a route, even if it was refused before admit().
+  virtual void finish(const request& /*r*/, const route& /*to*/, request_outcome /*outcome*/) {}
 };
 
 }  // namespace oklog::http

@@ -32,6 +32,11 @@ std::string to_json(const audit_event& d, std::uint64_t times) {
     j["topics"] = d.topics.empty() ? ordered_json("*") : ordered_json(d.topics);
   }
   j["times"] = times;
+  if (!d.method.empty()) {
+    j["method"] = d.method;
+    j["status"] = d.status;
+  }
+  if (d.interrupted) j["interrupted"] = true;
   return json_text(j);
 }
 
@@ -39,7 +44,8 @@ audit_log::audit_log(env::environment env, metrics_registry& registry)
     : env_(env),
       dropped_(registry.make_counter("oklog_audit_dropped_total",
                                      "Lines for the oklog-audit topic that were dropped because "
-                                     "the queue or the disk was full.")) {}
+                                     "the queue or the disk was full, or a client exceeded its "
+                                     "rate limit.")) {}
 
 void audit_log::write(const audit_event& d, std::uint64_t times) {
   const std::string line = to_json(d, times);
@@ -50,17 +56,29 @@ void audit_log::write(const audit_event& d, std::uint64_t times) {
   }
 }
 
-void audit_log::note(const audit_event& d) {
-  const boot_time now = env_.clock.boot();
-  const auto at = recent_.find(d);
-  if (at != recent_.end()) {
-    ++at->second.again;
-  } else if (recent_.size() >= events_max) {
-    drop_audit_line(env_, dropped_, "there were too many different requests in one minute");
+audit_log::quota_key audit_log::quota_for(const audit_event& event) {
+  return {event.is_outsider ? "" : event.who, event.did, event.status >= 400};
+}
+
+void audit_log::remember(const audit_event& event) {
+  const auto [at, is_new] = recent_.try_emplace(event, recent_event{env_.clock.boot(), 0});
+  if (is_new) {
+    ++quotas_used_[quota_for(event)];
+    write(event, 1);
   } else {
-    recent_.emplace(d, recent_event{now, 0});
-    write(d, 1);
+    ++at->second.again;
   }
+}
+
+void audit_log::note(const audit_event& d) {
+  const quota_key quota = quota_for(d);
+  const auto& [client, kind, failed] = quota;
+  if (recent_.contains(d) || quotas_used_[quota] < (failed ? failures_max : events_max)) {
+    remember(d);
+    return;
+  }
+  drop_audit_line(env_, dropped_, "there were too many different requests in one minute");
+  remember({"omitted", (failed ? "failed " : "") + kind + " events", client, "", "", {}});
 }
 
 void audit_log::write_repeats() {
@@ -74,6 +92,9 @@ void audit_log::write_repeats() {
       last.at = now;
       ++at;
     } else {
+      if (const quota_key quota = quota_for(what); --quotas_used_[quota] == 0) {
+        quotas_used_.erase(quota);
+      }
       at = recent_.erase(at);
     }
   }

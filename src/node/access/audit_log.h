@@ -1,5 +1,5 @@
-// The audit log has one line for each read, admin action and change to the access rules. Repeated
-// events are logged once a minute with a count. Use only on the event loop thread.
+// The audit log has one line for each read, attempted change, sign-in and change to the access
+// rules. Repeated events are logged once a minute with a count. Use only on the event loop thread.
 #pragma once
 
 #include <compare>
@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "oklog/base/metrics.h"
@@ -21,6 +22,11 @@ struct audit_event {
   std::string by;                   // The authentication method.
   std::string from;                 // The client's IP address.
   std::vector<std::string> topics;  // The topics that were read. Empty means all topics.
+  std::string method = {};          // If this is empty, the event has no outcome.
+  unsigned status = 0;              // The HTTP status, or 0 if no response was begun.
+  bool interrupted = false;         // True if the client did not get a complete response.
+  // True if the identity provider knows the user, but the access file grants them nothing.
+  bool is_outsider = false;
   auto operator<=>(const audit_event&) const = default;
 };
 // Formats an event as a JSON object without a trailing newline.
@@ -28,8 +34,11 @@ std::string to_json(const audit_event& d, std::uint64_t times);
 
 class audit_log {
  public:
-  // The maximum number of distinct events per minute. Further events are dropped and counted.
+  // The maximum number of distinct events per minute, for each client and kind of event. Further
+  // events are dropped and counted. Failed requests have their own limit, so that they cannot
+  // displace successful ones. All outsiders count as one client, because they can have many names.
   static constexpr std::size_t events_max = 1000;
+  static constexpr std::size_t failures_max = 100;
   static constexpr duration repeats_every = std::chrono::minutes(1);
 
   audit_log(env::environment env, metrics_registry& registry);
@@ -47,12 +56,16 @@ class audit_log {
     boot_time at{};
     std::uint64_t again = 0;  // The number of repeats since `at`.
   };
+  using quota_key = std::tuple<std::string, std::string, bool>;
+  static quota_key quota_for(const audit_event& event);
+  void remember(const audit_event& event);
   void write(const audit_event& d, std::uint64_t times);
   void write_repeats();
 
   env::environment env_;
   std::function<bool(const std::string&)> write_;
   std::map<audit_event, recent_event> recent_;
+  std::map<quota_key, std::size_t> quotas_used_;  // Counts the events in `recent_`.
   counter dropped_;
 };
 

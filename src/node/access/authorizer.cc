@@ -22,6 +22,7 @@ using http::refusal;
 constexpr duration skew_remembered = std::chrono::minutes(2);
 constexpr duration ignored_identity_remembered = std::chrono::minutes(15);
 constexpr std::size_t ignored_identities_shown = 3;
+constexpr std::size_t refused_target_bytes_max = 512;  // Limits the size of an audit entry.
 
 // The activity that is reported for a client that uses the node-to-node routes.
 constexpr std::string_view as_node = "node";
@@ -280,14 +281,11 @@ authorizer::verdict authorizer::admit_by_rules(access::attempt a, std::string_vi
   return g;
 }
 
-void authorizer::audit_request(const http::request& r, const http::route& to) {
-  const bool reads = to.needs == scope::read;
-  if (!reads && to.needs != scope::admin && to.needs != scope::alert) return;
+void authorizer::audit_read(const http::request& r) {
   // Reads by nodes are not audited, because they would fill the audit topic. They come from managed
   // outputs and alerts, whose definitions have already been audited.
-  if (reads && r.who->by == access::auth_method::node) return;
-  audit_event d{std::string(access::name(to.needs)),  reads ? r.path : r.target, r.who->name,
-                std::string(access::name(r.who->by)), addresses_->of(r).ip,      {}};
+  if (r.who->by == access::auth_method::node) return;
+  audit_event d{"read", r.path, r.who->name, std::string(access::name(r.who->by)), ip_of(r), {}};
   // Only the /store/ routes use the topic parameter, so it is not recorded for other routes.
   const bool takes_topics = r.path.starts_with("/store/");
   for (const http::parameter& p : r.query) {
@@ -295,14 +293,65 @@ void authorizer::audit_request(const http::request& r, const http::route& to) {
       d.topics.push_back(p.value);
     }
   }
-  if (reads && d.topics.empty()) d.topics = r.who->topics.names();
+  if (d.topics.empty()) d.topics = r.who->topics.names();
   audit_.note(d);
+}
+
+bool authorizer::name_refused_client(const http::request& r, audit_event& event) const {
+  const std::string token = token_in(r);
+  auto user = identify(token);
+  if (sign_on_ != nullptr && token.empty()) user = sign_on_->resume(r);
+  const client_addresses::place from = addresses_->of(r);
+  access::attempt attempt{.token = token, .certificate = r.certified_name};
+  if (from.proves) attempt.ip = from.ip;
+  if (user) attempt.signed_on = std::get_if<access::person>(&*user);
+  // The time is 1970, so that the owner of an expired token is recognized too.
+  const auto found = file_->rules().who(attempt, wall_time());
+  principal_ptr who = token.empty() ? resume_page(r) : nullptr;
+  if (const auto* line = std::get_if<principal_ptr>(&found); line != nullptr && !who) who = *line;
+  if (attempt.signed_on != nullptr) {
+    event.who = attempt.signed_on->name;
+    event.by = access::name(auth_method::sign_on);
+    event.is_outsider = !who || who->grants.empty();
+    return true;
+  }
+  if (!who || who->by == auth_method::open_line) return false;
+  event.who = who->name;
+  event.by = access::name(who->by);
+  return true;
+}
+
+void authorizer::finish(const http::request& r, const http::route& to,
+                        http::request_outcome outcome) {
+  if (!guards()) return;
+  const bool admitted = r.who->by != auth_method::none;
+  const bool only_gets = r.method == http::method::get || r.method == http::method::head;
+  // `oklog login` checks its token with a GET. A GET without a token is not a sign-in.
+  const bool failed_sign_in =
+      !admitted && to.path == "/-/login" && (!only_gets || r.header("Authorization"));
+  const bool is_audited =
+      to.needs == scope::admin || to.needs == scope::alert || to.needs == scope::save;
+  if (!failed_sign_in && !(is_audited && (admitted || !only_gets))) return;
+  audit_event event{.did = std::string(failed_sign_in ? "sign-in" : access::name(to.needs)),
+                    .what = failed_sign_in ? r.path : r.target,
+                    .who = r.who->name,
+                    .by = std::string(access::name(r.who->by)),
+                    .from = ip_of(r),
+                    .topics = {},
+                    .method = std::string(http::name(r.method)),
+                    .status = outcome.status,
+                    .interrupted = outcome.interrupted};
+  if (!admitted) {
+    if (!name_refused_client(r, event)) return;
+    event.what.resize(std::min(event.what.size(), refused_target_bytes_max));
+  }
+  audit_.note(event);
 }
 
 std::optional<refusal> authorizer::admit(http::request& r, const http::route& to) {
   if (!guards() || to.needs == scope::open) return std::nullopt;
   const auto no = authorize(r, to);
-  if (!no) audit_request(r, to);
+  if (!no && to.needs == scope::read) audit_read(r);
   return no;
 }
 

@@ -159,6 +159,8 @@ class authorizer final : public http::gate {
   env::awaitable<void> prepare(const http::request& r) override;
   std::optional<http::refusal> admit(http::request& r, const http::route& to) override;
   std::optional<http::refusal> admit_body(const http::request& r) override;
+  void finish(const http::request& r, const http::route& to,
+              http::request_outcome outcome) override;
   bool may_stay(const http::request& r) override { return may_stay(*r.who); }
 
   // --- Ingest ports
@@ -214,7 +216,9 @@ class authorizer final : public http::gate {
   http::refusal refuse(const http::refusal& why, std::string_view ip, std::string_view what,
                        std::string_view person = {});
   void note_node(const ulid& id);
-  void audit_request(const http::request& r, const http::route& to);
+  void audit_read(const http::request& r);
+  // Fills in the client of a refused request. Returns false if the client is a stranger.
+  bool name_refused_client(const http::request& r, audit_event& event) const;
 
   env::environment env_;
   const config& config_;

@@ -101,10 +101,10 @@ env::awaitable<session_outcome> session_issuer::apply(web_session session, token
     user = with_user_info(std::move(*user), *claims, options);
   }
   if (!user) co_return failed_with(std::move(session), user.error());
+  session.name = user->person.name;  // The audit log also names a user who is refused.
   auto groups = groups_with_access(user->person);
   if (!groups) co_return failed_with(std::move(session), groups.error());
   session.subject = user->subject;
-  session.name = user->person.name;
   session.groups = std::move(*groups);
   session.until = std::min(user->person.until, session.ends);
   session.renew_at = session.until;

@@ -118,9 +118,14 @@ void web_sign_in::report(const sign_in_failure& failure) {
   }
 }
 
-void web_sign_in::audit(const char* event, const web_session& session, const http::request& r) {
+void web_sign_in::audit(const char* event, const web_session& session, const http::request& r,
+                        unsigned status) {
   const std::string method(access::name(access::auth_method::sign_on));
-  core_.auth.audit().note({event, r.path, session.name, method, core_.auth.ip_of(r), {}});
+  node::audit_event entry{event, r.path, session.name, method, core_.auth.ip_of(r), {}};
+  entry.method = http::name(r.method);
+  entry.status = status;
+  entry.is_outsider = session.groups.empty();
+  core_.auth.audit().note(entry);
 }
 
 env::awaitable<result<>> web_sign_in::show(http::responder& out, const sign_in_failure& failure,
@@ -262,6 +267,9 @@ env::awaitable<result<>> web_sign_in::finish(const http::request& r, http::respo
   std::string code(*r.param("code"));
   const session_outcome outcome = co_await sessions_.create(*attempt, std::move(code));
   if (outcome.failure) {
+    if (!outcome.session.name.empty()) {
+      audit("sign-in", outcome.session, r, outcome.failure->status());
+    }
     if (!outcome.session.refresh_token.empty()) co_await sessions_.end(outcome.session);
     co_return co_await show(out, *outcome.failure, attempt->return_link);
   }
@@ -283,7 +291,7 @@ env::awaitable<result<>> web_sign_in::finish(const http::request& r, http::respo
           "-oidc.scopes");
     }
   }
-  audit("sign-in", outcome.session, r);
+  audit("sign-in", outcome.session, r, 303);
   set_cookies(out, cookies_.save(outcome.session, core_.env.clock.now()));
   // The cookie from an earlier sign-in with a token would take precedence.
   out.set("Set-Cookie", node::leave_page_cookie("", {}, core_.auth.came_by_tls(r)));
@@ -332,7 +340,7 @@ env::awaitable<result<>> web_sign_in::sign_out(const http::request& r, http::res
     co_return co_await send_refusal(out, node::denied::page_needs_header);
   }
   if (const auto session = session_in(r)) {
-    audit("sign-out", *session, r);
+    audit("sign-out", *session, r, 200);
     co_await sessions_.end(*session);
   }
   set_cookies(out, cookies_.remove_session());

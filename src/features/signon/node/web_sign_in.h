@@ -42,7 +42,8 @@ class web_sign_in {
   env::awaitable<result<>> show(http::responder& out, const sign_in_failure& failure,
                                 const std::string& return_link, const char* retry_options = "");
   void report(const sign_in_failure& failure);
-  void audit(const char* event, const web_session& session, const http::request& r);
+  void audit(const char* event, const web_session& session, const http::request& r,
+             unsigned status);
 
   const node::node_core& core_;
   std::string base_url_;  // -ui.url without a trailing / or /ui/.
