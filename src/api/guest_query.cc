@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "api/forbidden_topics.h"
 #include "oklog/api/list_api.h"
 #include "oklog/record/topic.h"
 
@@ -15,6 +16,12 @@ bool sees_audit(const access::principal& who, const query& q) {
   if (who.role == access::role::node) return true;
   const bool named = std::binary_search(q.topics.begin(), q.topics.end(), audit_topic);
   return who.role == access::role::admin && named;
+}
+
+void restrict_and_warn(const http::request& r, query& q) {
+  const std::string warning = forbidden_topics_warning(*r.who, q);
+  if (!warning.empty() && r.warn) r.warn(warning);
+  restrict_query(*r.who, q);
 }
 
 }  // namespace
@@ -39,7 +46,7 @@ void restrict_query(const access::principal& who, query& q) {
 
 result<query> read_query(const http::request& r, const env::clock& clock, parameters before) {
   TRY_LET(query q, parse_query(with_own_parameters(r, std::move(before)), clock.now()));
-  restrict_query(*r.who, q);
+  restrict_and_warn(r, q);
   return q;
 }
 
@@ -55,7 +62,7 @@ env::awaitable<result<query>> read_listed_query(const http::request& r, question
   CO_TRY_LET(list_ptr list, co_await list_named_in(params, with.lists));
   CO_TRY_LET(query q, parse_query(params, with.clock.now(), std::move(list)));
   CO_TRY(bind_formats(q, with.formats));
-  restrict_query(*r.who, q);
+  restrict_and_warn(r, q);
   co_return std::move(q);
 }
 

@@ -28,7 +28,8 @@ parameters with_own_parameters(const http::request& r, parameters before);
 
 // Restricts `q` to the topics that `who` may read. If no topics remain, the query matches nothing.
 void restrict_query(const access::principal& who, query& q);
-// Parses and restricts a request's query. `before` is prepended to the request's parameters.
+// Parses and restricts a request's query, and warns the client if it selects forbidden topics.
+// `before` is prepended to the request's parameters.
 result<query> read_query(const http::request& r, const env::clock& clock, parameters before = {});
 // Like read_query(), but also supports the list= parameter and custom log formats.
 env::awaitable<result<query>> read_listed_query(const http::request& r, question_setting with,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "api/forbidden_topics.h"
 #include "oklog/api/route_list.h"
 #include "oklog/base/json.h"
 #include "oklog/base/text.h"
@@ -75,6 +76,20 @@ result<parameters> read_failed_question(const http::request& r, wall_time now) {
   return all;
 }
 
+// The probes cannot see forbidden topics, so they would report that those topics have no lines.
+no_match_answer with_permissions(no_match_answer answer, const access::principal& who,
+                                 parameters asked, wall_time now) {
+  std::erase_if(asked, [](const auto& p) { return p.first == "list"; });
+  for (auto& [name, value] : asked) {
+    if (name != "search") continue;
+    if (const auto search = parse_search_leniently(value)) value = search_text(*search);
+  }
+  const auto q = parse_query(asked, now);
+  const std::string warning = q ? forbidden_topics_warning(who, *q) : "";
+  if (warning.empty() || answer.matches) return answer;
+  return {.reasons = {{std::string(forbidden_topics_code), {}, warning}}};
+}
+
 env::awaitable<result<>> handle_why(env::environment env, const http::router& routes,
                                     const format_set& formats, const http::request& r,
                                     http::responder& out) {
@@ -97,8 +112,8 @@ env::awaitable<result<>> handle_why(env::environment env, const http::router& ro
   }
   if (out.cancelled()) co_return fail(errc::cancelled, "the request was cancelled");
   out.set(search_header, "1");
-  co_return co_await out.send_json(200, to_json(inquiry.answer()) + "\n",
-                                   http::json_headers::utf8_no_store);
+  const no_match_answer answer = with_permissions(inquiry.answer(), *r.who, asked, env.clock.now());
+  co_return co_await out.send_json(200, to_json(answer) + "\n", http::json_headers::utf8_no_store);
 }
 
 }  // namespace

@@ -77,6 +77,11 @@ std::string unsaid_warning(const pattern_flags& p, bool about_patterns, bool exp
 
 void say_no_match(const char* verb, const query_options& o, const no_match_answer& why,
                   wall_time now) {
+  if (!why.reasons.empty() && why.reasons.front().code == forbidden_topics_code) {
+    // The response to the query had a warning that named the forbidden topics.
+    (void)say(verb, found_nothing(o, now) + " in the topics that you may read", exit_failed);
+    return;
+  }
   const bool default_range = has_default_range(o);
   if (!o.quiet && (default_range || stderr_is_terminal())) {
     std::string text = found_nothing(o, now);

@@ -21,6 +21,9 @@ struct no_match_reason {
   std::string text = {};  // In English, and safe to print on a terminal.
 };
 
+// A node gives this reason if the query selects topics that the client may not read.
+inline constexpr std::string_view forbidden_topics_code = "forbidden_topics";
+
 struct no_match_answer {
   std::vector<no_match_reason> reasons;  // Empty if the query seems correct.
   std::string search = {};               // A suggested replacement for `search` and `where`.

@@ -143,6 +143,7 @@ found_lines log_search::finish() {
   const bool was_cut = first_.was_cut();
   found_lines found{first_.take(), api::loki::warnings_of(covered_),
                     shown_stats(compiled_.engine.asked, stats_)};
+  if (!compiled_.engine.warning.empty()) found.warnings.emplace_back(compiled_.engine.warning);
   const std::string count = std::to_string(found.lines.size());
   if (was_cut) {
     found.warnings.push_back(

@@ -54,6 +54,7 @@ class metric_queries::job {
   struct range_count {
     std::optional<query> lines;  // Nullopt if no stored line can lie in a window.
     time_histogram counts;
+    std::string warning = {};  // See engine_query::warning.
   };
 
   // Runs on the thread pool because it compiles regexes. Validates the query before reading data.
@@ -78,6 +79,7 @@ class metric_queries::job {
                                          edges.back() - 1));
       TRY(bind_formats(lines.asked, formats));
       one.lines = std::move(lines.asked);
+      one.warning = std::move(lines.warning);
       one.lines->bare = true;
     }
     return {};
@@ -130,6 +132,10 @@ class metric_queries::job {
 
   api::loki::warning_list warnings_about(const logql::metric_result& found) const {
     api::loki::warning_list warnings = api::loki::warnings_of(covered_);
+    for (const range_count& one : ranges_) {
+      const bool is_new = std::ranges::count(warnings, api::loki::result_warning(one.warning)) == 0;
+      if (!one.warning.empty() && is_new) warnings.emplace_back(one.warning);
+    }
     const auto unlabelled = [](const range_count& one) {
       return one.counts.table_as<series_counts>()->unlabelled();
     };

@@ -38,6 +38,8 @@ struct time_range {
 struct engine_query {
   query asked;         // Includes labels, is in ascending order and has no limit.
   bool exact = false;  // See logql::lowered_query.
+  // Explains that the query selects topics that the client may not read. It is usually empty.
+  std::string warning = {};
 };
 
 // Returns a query that finds at least the records that `lines` accepts, within the topics that the

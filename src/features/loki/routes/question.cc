@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "api/forbidden_topics.h"
 #include "api/guest_query.h"
 #include "features/loki/logql/stages/lowering.h"
 #include "oklog/query/label_rules.h"
@@ -43,8 +44,9 @@ result<engine_query> to_engine_query(const asker& by, const logql::log_query& li
     q->topics = {std::string(audit_topic)};
   }
   q->bare = true;
+  std::string warning = forbidden_topics_warning(*by.who, *q);
   restrict_query(*by.who, *q);
-  return engine_query{std::move(*q), exact};
+  return engine_query{std::move(*q), exact, std::move(warning)};
 }
 
 result<engine_query> to_engine_query(const asker& by, const logql::log_query& lines,

@@ -65,7 +65,7 @@ env::awaitable<void> add_why_no_match(env::environment env, const tool_call& cal
       co_await env::with_timeout(env.loop, api::why_patience, "a hint", std::move(asking));
   if (!response) co_return;
   const no_match_answer why = read_no_match(response->body);
-  if (why.reasons.empty()) co_return;
+  if (why.reasons.empty() || why.reasons.front().code == forbidden_topics_code) co_return;
   out.add_row("Why: " + why.sentence());
   if (!why.search.empty()) {
     out.add_row((why.matches ? "This search has matches: " : "Did you mean: ") + why.search);
@@ -98,6 +98,9 @@ env::awaitable<result<std::string>> run_tool(env::environment env, const tool& t
   CO_TRY(check_understood(asked, response->head));
   const auto word = [&] { return word_answer(t, call, *response); };
   CO_TRY_LET(tool_response answer, co_await env::offload(env.loop, word));
+  if (const auto warning = response->head.header(http::warning_header)) {
+    answer.note("Warning: " + printable(*warning) + ".");
+  }
   // With new_since, skip the hint, because only the node knows which range was searched.
   if (answer.is_no_match() && call.given.has("search") && !call.given.has("new_since")) {
     co_await add_why_no_match(env, call, node, answer);
