@@ -3,10 +3,14 @@
 // All connections share one read buffer: bytes are read only when they are there, and are in the
 // inbox before anything is awaited. On the durable port nothing more is read from a connection
 // until what came is on disk; meanwhile others may bring theirs, so one sync serves all who wait.
+#include <algorithm>
+#include <optional>
+
 #include "node/ingest/ingester.h"
 #include "node/ingest/input_stats.h"
 #include "node/ingest/label_gate.h"
 #include "oklog/ingest/line_source.h"
+#include "oklog/intake/wrong_port.h"
 #include "oklog/loss/kind_table.h"
 #include "oklog/session/reply.h"
 
@@ -58,6 +62,9 @@ constexpr std::size_t read_turn_bytes_max = 1024 * 1024;  // before others have 
 constexpr std::string_view lines_input = "lines";
 // Of a connection, before anything is known of it.
 constexpr std::size_t beginning_bytes_max = 8 * 1024;
+// Browsers limit URLs to 2 MiB, and send their headers without a pause.
+constexpr std::size_t browser_head_bytes_max = std::size_t{2112} * 1024;
+constexpr duration browser_headers_wait = std::chrono::seconds(1);
 constexpr duration accept_rest = std::chrono::milliseconds(100);
 
 static_assert(ingest::session_greeting == session::greeting_begin);
@@ -135,13 +142,19 @@ env::awaitable<result<>> wait_for_more(ingester& in, env::stream& from) {
 // What a connection begins with says what it is. It is read also while nothing is taken in: a
 // session is told so, and may leave.
 env::awaitable<read_turn> read_beginning(ingester& in, env::stream& from) {
+  using intake::browser_verdict;
+  const env::environment& env = in.environment();
   read_turn turn;
+  std::optional<boot_time> headers_deadline;
   while (true) {
-    auto wait = wait_for_more(in, from);
+    auto wait = headers_deadline ? env::with_timeout(env.loop, *headers_deadline - env.clock.boot(),
+                                                     "HTTP headers", wait_for_more(in, from))
+                                 : wait_for_more(in, from);
     const auto ready = co_await std::move(wait);
     if (!ready) co_return turn;
     std::string& buffer = in.read_buffer();
-    const auto n = from.read_now(buffer.data(), beginning_bytes_max);
+    const std::size_t wanted = std::clamp(turn.begun.size(), beginning_bytes_max, buffer.size());
+    const auto n = from.read_now(buffer.data(), wanted);
     if (!n && n.error().code == errc::busy) continue;
     turn.ended = !n || *n == 0;
     turn.broken = !n;
@@ -149,7 +162,17 @@ env::awaitable<read_turn> read_beginning(ingester& in, env::stream& from) {
     turn.begun.append(buffer, 0, *n);
     turn.session = turn.begun.starts_with(session::greeting_begin);
     const bool may_become_one = session::greeting_begin.starts_with(turn.begun);
-    if (turn.session || !may_become_one) co_return turn;
+    if (turn.session) co_return turn;
+    if (may_become_one) continue;
+    const browser_verdict browser = intake::check_for_browser(turn.begun);
+    if (browser == browser_verdict::no) co_return turn;
+    const bool full = turn.begun.size() > browser_head_bytes_max;
+    const bool endless_url = full && turn.begun.find('\n') > beginning_bytes_max;
+    turn.request = browser == browser_verdict::yes || endless_url;
+    if (turn.request || full) co_return turn;
+    if (browser == browser_verdict::unfinished_headers && !headers_deadline) {
+      headers_deadline = env.clock.boot() + browser_headers_wait;
+    }
   }
 }
 
@@ -222,6 +245,7 @@ ingest::line_origin plain_origin(const env::stream& from, const line_sender& who
 env::awaitable<read_turn> read_lines_from(ingester& in, env::stream& from,
                                           ingest::line_source& lines, line_sender& who,
                                           promise port, read_turn first) {
+  if (first.request) co_return first;
   if (!first.begun.empty()) co_await in.labels().wait_briefly();
   (void)co_await in.until_may_read();  // what was received is kept, though we are stopping
   const env::environment& env = in.environment();
