@@ -210,7 +210,7 @@ namespace {
 constexpr char abilities_tag = 3;  // reads varint, in force varint
 constexpr char ports_tag = 4;      // fast u16, durable u16, bulk u16
 constexpr char tls_tag = 5;        // one byte, 1
-constexpr char documents_tag = 6;  // one byte
+constexpr char documents_tag = 6;  // one byte, followed by 1 if the node runs as root
 constexpr char bucket_tag = 8;     // place u32, times u16
 
 }  // namespace
@@ -262,6 +262,16 @@ std::uint8_t documents_known_by(const member_data& d) {
 
 void set_documents_known(member_data& d, std::uint8_t number) {
   set_field(d, documents_tag, number == 0 ? "" : std::string(1, static_cast<char>(number)));
+}
+
+// The longest names leave only one byte free, which is too little for a field of its own.
+bool runs_as_root(const member_data& d) {
+  const std::string_view value = field_of(d, documents_tag);
+  return value.size() > 1 && value[1] == 1;
+}
+
+void set_runs_as_root(member_data& d) {
+  set_field(d, documents_tag, std::string{static_cast<char>(documents_known_by(d)), 1});
 }
 
 std::optional<bucket_choice> bucket_choice_of(const member_data& d) {

@@ -9,6 +9,7 @@
 #include "env/asio_calls.h"
 #include "env/asio_endpoint.h"
 #include "env/net_error.h"
+#include "env/socket_owner.h"
 
 namespace oklog::env {
 
@@ -96,6 +97,15 @@ result<> tcp_stream::shutdown_send() {
   socket_.shutdown(asio::ip::tcp::socket::shutdown_send, ec);
   if (ec) return net_error("shut down", ec);
   return {};
+}
+
+bool tcp_stream::peer_is_root() {
+  error_code lost;
+  const auto own = socket_.local_endpoint(lost);
+  if (lost || !is_socket_of_root(socket_.remote_endpoint(lost), own)) return false;
+  // If the peer has reset the connection meanwhile, another socket may have its address now.
+  (void)socket_.remote_endpoint(lost);
+  return !lost;
 }
 
 // The kernel closes what a dead process leaves, with the same farewell as ours unless told so.

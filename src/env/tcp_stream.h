@@ -24,6 +24,7 @@ class tcp_stream final : public stream {
   result<bool> delivered() const override;
   void close(bool abort) override;
   endpoint remote() const override { return remote_; }
+  bool peer_is_root() override;
 
  private:
   boost::asio::ip::tcp::socket socket_;

@@ -44,6 +44,7 @@ class tls_stream final : public stream {
   endpoint remote() const override { return c_->below().remote(); }
   bool secure() const override { return c_->is_secure(); }
   std::string certified_name() const override { return c_->peer(); }
+  bool peer_is_root() override { return c_->below().peer_is_root(); }
 
  private:
   tls_connection_ptr c_;

@@ -1,5 +1,6 @@
 #include "http/admission.h"
 
+#include <algorithm>
 #include <chrono>
 #include <string>
 #include <utility>
@@ -8,6 +9,7 @@
 #include "http/strict_head.h"
 #include "oklog/base/error_cause.h"
 #include "oklog/base/size_text.h"
+#include "oklog/base/text.h"
 #include "oklog/http/csrf_header.h"
 #include "oklog/http/refusals.h"
 #include "oklog/http/url.h"
@@ -24,6 +26,27 @@ constexpr refusal page_of_unknown_host{
     403,
     "a browser can use this path only if it connects to this node by IP address, as localhost, or "
     "by a name listed in -api.host"};
+constexpr refusal foreign_host{
+    421,
+    "this node has no access file and listens only on localhost, so it refuses unknown host names, "
+    "which a malicious website could use to read its logs"};
+
+// Public routes reveal nothing, and Elasticsearch clients call some of them before they push. The
+// web UI is not exempt, so that its user sees the explanation.
+bool works_under_any_name(const request& req, const route& to) {
+  if (to.needs == scope::write) return !req.header("Origin");
+  return to.needs == scope::open && !to.path.starts_with("/ui");
+}
+
+std::string foreign_host_advice(std::string_view host, const server_limits& limits) {
+  const std::string_view name = take_until(host, ':');
+  const auto is_plain = [](char c) {
+    return is_alphanumeric(c) || c == '.' || c == '-' || c == '_';
+  };
+  return ". If the name is yours, restart the node with -api.host " +
+         std::string(std::ranges::all_of(name, is_plain) ? name : "NAME") + "," +
+         limits.usual_hosts + " and add any other names that clients or proxies use to that list";
+}
 
 bool is_busy(const refusal& why) {
   return why.status == 503 && why.sentence != slow_head.sentence &&
@@ -102,6 +125,10 @@ std::optional<refusal> admission::admit(request& req, const router::match& match
   if (by_page && state_.keeper == nullptr && !is_sure_name(req.host, limits_)) {
     return page_needs_known_host;
   }
+  if (limits_.is_foreign_host && !works_under_any_name(req, *match.found) &&
+      limits_.is_foreign_host(req.host)) {
+    return foreign_host;
+  }
   spare_ = spare_ && state_.open > limits_.connections;
   if (spare_ && !match.found->has_own_place) {
     return refusal{503, "too many connections are open; try again later"};
@@ -151,7 +178,7 @@ responder::options admission::response_options(const request& req) const {
   return how;
 }
 
-env::awaitable<void> admission::refuse(refusal why, const router::match& match,
+env::awaitable<void> admission::refuse(const request& req, refusal why, const router::match& match,
                                        responder& out) const {
   if (why.status == 405) {
     const method_set usual = method::get | method::head | method_set(method::post);
@@ -160,7 +187,8 @@ env::awaitable<void> admission::refuse(refusal why, const router::match& match,
   // With Basic, browsers would show their own login dialog instead of the web UI's.
   if (why.status == 401) out.set("WWW-Authenticate", "Bearer realm=\"oklog\"");
   if (!why.code.empty()) out.set(refusal_header, why.code);
-  const std::string message = with_limit(why, match.nearest);
+  std::string message = with_limit(why, match.nearest);
+  if (why.sentence == foreign_host.sentence) message += foreign_host_advice(req.host, limits_);
   const auto sent = co_await out.send_error(why.status, message);
   if (!sent) env_.log.debug("could not send an error response", {{"error", sent.error().what}});
 }

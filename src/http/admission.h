@@ -70,7 +70,8 @@ class admission {
 
   // Returns options that encode responses in the protocol of `req`, which must outlive them.
   responder::options response_options(const request& req) const;
-  env::awaitable<void> refuse(refusal why, const router::match& match, responder& out) const;
+  env::awaitable<void> refuse(const request& req, refusal why, const router::match& match,
+                              responder& out) const;
   // Sends an error if the handler of `found` has ended without a response.
   env::awaitable<void> ensure_response(const route& found, responder& out) const;
   // Reports a finished request to the metrics and the gate, reports a failure to the server's

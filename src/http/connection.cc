@@ -98,6 +98,7 @@ env::awaitable<bool> connection::serve_one() {
   const boot_time started = env_.clock.boot();
   request req;
   req.remote = stream_->remote();
+  req.connection = stream_.get();
   request_decoder decoder(limits_);
   std::optional<refusal> refused;
   router::match match;
@@ -160,7 +161,7 @@ env::awaitable<bool> connection::serve_one() {
     for (const header& h : match.nearest->always) out.set(h.name, h.value);
   }
   if (refused) {
-    co_await door_.refuse(*refused, match, out);
+    co_await door_.refuse(req, *refused, match, out);
   } else {
     co_await handle(*match.found, req, out);
   }

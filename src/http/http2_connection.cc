@@ -280,7 +280,7 @@ env::awaitable<void> http2_connection::serve(stream_id id, exchange& call) {
     responder out(env_, stream_, how);
     if (call.refused) {
       call.match.found = nullptr;
-      co_await door_.refuse(*call.refused, call.match, out);
+      co_await door_.refuse(call.req, *call.refused, call.match, out);
     } else {
       co_await handle(call, out);
     }

@@ -231,6 +231,7 @@ result<> external_client::impl::complete(http::client_request& what, bool by_tls
   std::erase_if(what.headers, [&](const http::header& h) {
     return http::find(more, h.name) || (proof && http::same_name(proof->name, h.name));
   });
+  what.headers.push_back({std::string(http::relayed_header), "1"});
   what.headers.insert(what.headers.end(), more.begin(), more.end());
   what.only_asks = true;
   if (!proxied) return {};

@@ -363,6 +363,7 @@ env::awaitable<result<>> process::impl::start() {
     gossip_.on_moved([allow](const cluster::address& at) { allow(ip_text(at)); });
     for (const char* own : {"127.0.0.1", "::1", "localhost"}) allow(own);
   }
+  co_await refuse_foreign_hosts();
   if (storer_) co_await storer_->roster().begin();
   co_await formats_->look();  // a node that is alone has them from its first line on
   if (columns_) co_await columns_->look();
@@ -416,6 +417,15 @@ env::awaitable<result<>> process::impl::start() {
     upkeep_->start(loops_);
   }
   co_return result<>{};
+}
+
+env::awaitable<void> process::impl::refuse_foreign_hosts() {
+  if (authorizer_.guards() || !limits_.hosts.empty() || open_to_others(config_)) co_return;
+  host_names_.emplace(env_, config_, api_->local().port);
+  co_await host_names_->refresh();
+  limits_.is_foreign_host = [this](std::string_view host) { return host_names_->is_foreign(host); };
+  limits_.usual_hosts = host_names_->usual();
+  loops_.spawn(env::every(env_.loop, host_name_every, [this] { return host_names_->refresh(); }));
 }
 
 env::awaitable<void> process::impl::follow_host_name() {
@@ -747,6 +757,7 @@ cluster::member process::impl::self() const {
   set_abilities(m.data, {config_.reads, formats_->in_force()});
   set_line_ports(m.data, line_ports_of(addresses_));
   set_documents_known(m.data, cluster::documents_known);
+  if (config_.runs_as_root) set_runs_as_root(m.data);
   for (const auto& f : *features_) f->describe(m.data);
   m.data.starts = storer_ ? storer_->log().starts() : ingester_->log().directory().starts();
   return m;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "agent/own_agent.h"
+#include "node/access/own_host_names.h"
 #include "node/access/peer_caller.h"
 #include "node/access/tls_ports.h"
 #include "node/cluster/common_clock.h"
@@ -109,6 +110,7 @@ class process::impl {
   env::awaitable<result<>> start();
   env::awaitable<void> publish_free_space();
   env::awaitable<void> follow_host_name();
+  env::awaitable<void> refuse_foreign_hosts();
   // Returns an environment with the cluster-corrected clock, which is used to timestamp lines.
   env::environment in_common_time() {
     return {time_, env_.fs, env_.net, env_.loop, env_.random, env_.log, env_.self, env_.losses};
@@ -145,6 +147,7 @@ class process::impl {
   tls_ports tls_;
   env::environment env_;  // Routes file access through `disk_` and listeners through `tls_`.
   http::server_metrics http_metrics_;
+  std::optional<own_host_names> host_names_;  // Set only for an open node on loopback.
   http::server_limits limits_;
   http::router routes_;
   http::router otlp_routes_;  // The routes of the -ingest.otlp port.

@@ -1,5 +1,7 @@
 // oklog ingest, store, ingeststore: flags -> config -> node.
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -104,7 +106,8 @@ void declare_common(serve_flags& s) {
   s.f.add("api", s.api, "listen address for the HTTP API");
   s.f.add_names("api.host", s.config.api_hosts,
                 "host names that are allowed in HTTP requests, separated by commas (repeatable; "
-                "default: any)");
+                "default: any, except that a node on localhost without -access refuses unknown "
+                "public names)");
   s.f.add("addr.file", s.config.addr_file,
           "write the listen addresses to this file once the node is ready");
   s.f.add("cluster", s.cluster, "listen address for gossip (UDP and TCP)");
@@ -366,6 +369,8 @@ std::optional<int> read_cluster(serve_flags& s) {
   if (const auto good = cluster::check_site_name(s.config.site); !good) {
     return s.f.wrong("site", good.error().what);
   }
+  s.config.runs_as_root = ::geteuid() == 0;
+  s.config.system_name = machine_name();
   std::string& machine = s.config.in.machine;
   if (!s.f.given("name")) {
     machine = machine_name();

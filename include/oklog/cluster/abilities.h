@@ -127,4 +127,9 @@ inline constexpr std::uint8_t documents_known = 2;  // 1: transfer, alert; 2: ma
 std::uint8_t documents_known_by(const member_data& d);
 void set_documents_known(member_data& d, std::uint8_t number);
 
+// Returns true if the node reports that it runs as root. Nodes before 0.8.0 never do.
+bool runs_as_root(const member_data& d);
+// Call this after set_documents_known(), because both share one field.
+void set_runs_as_root(member_data& d);
+
 }  // namespace oklog::cluster

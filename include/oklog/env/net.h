@@ -60,6 +60,9 @@ class stream {
   virtual bool secure() const { return false; }
   // Whom the certificate names by which the peer has proved itself; empty: it has not.
   virtual std::string certified_name() const { return {}; }
+  // Returns true if the other end is an open socket on this machine that belongs to root. This
+  // reads a table from the kernel, so call it only for rare requests.
+  virtual bool peer_is_root() { return false; }
 };
 
 class listener {

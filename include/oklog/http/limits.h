@@ -4,7 +4,9 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "oklog/base/time.h"
@@ -62,6 +64,9 @@ struct server_limits {
 
   // Names (without port) that Host may have; empty: any. Others: 421.
   std::vector<std::string> hosts;
+  // If this is set and returns true for a Host header, only pushes and public routes are served.
+  std::function<bool(std::string_view host)> is_foreign_host;
+  std::string usual_hosts;  // The error for such a host advises listing these names too.
   // If true, requests without TLS get 503. Only those in HTTP/2 get past the listener (env/tls.h).
   bool requires_tls = false;
   http2_limits http2;

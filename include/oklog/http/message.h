@@ -17,6 +17,9 @@ namespace oklog::http {
 inline constexpr std::string_view plain_text = "text/plain; charset=utf-8";
 // A successful response has this header if the user should be warned about the request's effect.
 inline constexpr std::string_view warning_header = "X-Oklog-Warning";
+// Marks the requests of outputs and alerts, so that a node never mistakes one for a request of the
+// user who runs the sending process.
+inline constexpr std::string_view relayed_header = "X-Oklog-Relayed";
 
 // One bit each, so that a route can hold a set of them. TRACE, CONNECT and anything unknown never
 // get as far as a request: they are answered with 405.
@@ -87,6 +90,8 @@ struct request {
   access::principal_ptr who = access::anybody();  // never null
   // Adds `warning_header` to the response. It is set only while the request's handler runs.
   mutable std::function<void(std::string_view sentence)> warn = {};
+  // The HTTP/1 connection that carried the request, or null. It lives as long as the handler runs.
+  env::stream* connection = nullptr;
 
   std::optional<std::string_view> header(std::string_view header_name) const {
     return find(headers, header_name);

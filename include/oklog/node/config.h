@@ -136,6 +136,8 @@ struct config {
   std::vector<std::string> api_hosts;  // names that Host may have; empty: any
   std::string page_url;                // at which people find the page; empty: this node's own
   std::string addr_file;               // where the addresses in use are written; empty: nowhere
+  std::string system_name;             // the machine's host name at startup
+  bool runs_as_root = false;
   duration drain_timeout = std::chrono::seconds(10);
   std::uint64_t disk_reserve = 0;                 // bytes kept free; 0: min(5 % of the disk, 1 GiB)
   cluster::formats reads = cluster::all_formats;  // tests act as an older version with fewer

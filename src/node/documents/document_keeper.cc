@@ -5,6 +5,8 @@
 #include "node/documents/machine_reach.h"
 #include "oklog/api/saved_documents.h"
 #include "oklog/base/json.h"
+#include "oklog/cluster/abilities.h"
+#include "oklog/cluster/node_name.h"
 #include "oklog/document/refusals.h"
 #include "oklog/env/state_file.h"
 
@@ -352,20 +354,33 @@ env::awaitable<void> document_keeper::wait_until_caught_up() {
 }
 
 // Even if anyone may change documents, anonymous remote clients must not use them to access files
-// on the nodes. Such clients may still pause and resume an existing document.
+// on the nodes. Any node may run a document, so if one of them runs as root, the same applies to
+// local users other than root. All these clients may still pause and resume an existing document.
 result<> document_keeper::may_reach_machine(const http::request& by, const document::title& of,
                                             std::string_view text) const {
-  const bool forwarded = by.header("X-Forwarded-For") || by.header("Forwarded");
+  const bool forwarded =
+      by.header("X-Forwarded-For") || by.header("Forwarded") || by.header(http::relayed_header);
   const bool here = client_addresses::is_local(by.remote.ip) && !forwarded;
   const access::auth_method proof = by.who->by;
   const bool known = proof != access::auth_method::none && proof != access::auth_method::open_line;
-  if (known || here || !reaches_machine(text)) return {};
+  if (known || !reaches_machine(text)) return {};
   const document::edition* const now = document_set().find(of);
   if (now != nullptr && same_but_paused(now->text, text)) return {};
+  if (!here) {
+    return fail(errc::invalid,
+                "this configuration refers to files or programs on the nodes, so you must use a "
+                "token from an access file (docs/access.md) or send the request from the node's "
+                "own machine (localhost)");
+  }
+  const auto root =
+      std::ranges::find_if(members_.all(), cluster::runs_as_root, &cluster::member::data);
+  if (root == members_.all().end()) return {};
+  if (by.connection != nullptr && by.connection->peer_is_root()) return {};
   return fail(errc::invalid,
-              "this configuration refers to files or programs on the nodes, so you must use a "
-              "token from an access file (docs/access.md) or send the request from the node's own "
-              "machine (localhost)");
+              "this configuration refers to files or programs on the nodes, and node " +
+                  cluster::describe_member(*root) +
+                  " runs as root. Run the command with sudo, use a token from an access file "
+                  "(docs/access.md), or run that node as an ordinary user");
 }
 
 void document_keeper::audit_change(const http::request& by, const document::title& of,

@@ -14,6 +14,7 @@ bool is_reaching_name(const std::string& setting) {
   constexpr std::array<std::string_view, 6> parts{".file",   ".location", ".path",
                                                   "plugin.", "kerberos",  ".cmd"};
   const std::string name = fold_ascii(setting);
+  if (setting.starts_with("label.")) return false;  // A label may have any name.
   return std::any_of(parts.begin(), parts.end(),
                      [&name](std::string_view part) { return name.find(part) != name.npos; });
 }
