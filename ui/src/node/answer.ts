@@ -27,6 +27,7 @@ export interface Head {
   coverage: Coverage;
   from: number;
   to: number;
+  warning?: string; // Set if the search selects topics that the user may not read.
 }
 
 export interface Sink {
@@ -112,7 +113,8 @@ export async function textBytes(url: string, signal: AbortSignal): Promise<numbe
 function headOf(headers: Headers): Head {
   const state = (headers.get("X-Oklog-Coverage") ?? "").toLowerCase();
   const time = (name: string) => Date.parse(headers.get(name) ?? "");
-  return { coverage: { state, missing: [] }, from: time("X-Oklog-From"), to: time("X-Oklog-To") };
+  const warning = headers.get("X-Oklog-Warning");
+  return { coverage: { state, missing: [] }, from: time("X-Oklog-From"), to: time("X-Oklog-To"), ...(warning && { warning }) };
 }
 
 async function refusalOf(response: Response): Promise<Refused> {

@@ -10,14 +10,14 @@ const charsMax = 32 * 1024 * 1024; // The maximum length of one line.
 export async function readProgress(
   url: string,
   signal: AbortSignal,
-  each: (answer: unknown) => void,
+  each: (answer: unknown, headers: Headers) => void,
   refused?: (response: Response, body: string) => unknown,
 ): Promise<Progress> {
   let whole = false;
-  const take = (line: string) => {
+  const take = (line: string, headers: Headers) => {
     const answer = JSON.parse(line) as { done?: boolean };
     whole = answer.done !== false;
-    each(answer);
+    each(answer, headers);
   };
   try {
     const response = await askNode(url, { signal, cache: "no-store" });
@@ -31,10 +31,10 @@ export async function readProgress(
       const lines = (carry + value).split("\n");
       carry = lines.pop()!;
       const latest = lines.filter((l) => l !== "").at(-1); // Empty lines are keep-alives.
-      if (latest) take(latest);
+      if (latest) take(latest, response.headers);
       if (carry.length > charsMax) return "broken";
     }
-    if (carry) take(carry);
+    if (carry) take(carry, response.headers);
     return whole ? "whole" : "broken";
   } catch {
     return "broken";

@@ -93,6 +93,7 @@ export async function whyNothing(s: Search, parsed: ParsedSearch, stopped: Abort
   const asTyped = { ...s };
   delete asTyped.translation;
   const why = await explain(ask("why", asTyped), stopped);
+  if (why.reasons[0]?.code === "forbidden_topics") return undefined; // The search itself has reported this.
   if (why.reasons.length > 0) return explained(v, why);
   const attempts = new AbortController();
   void sleep(patienceMs, stopped).then(() => attempts.abort());

@@ -6,7 +6,7 @@ import { missingAccess } from "../node/ask.ts";
 import type { Outcome, Refused } from "../node/answer.ts";
 import { changeWarning } from "../node/documents.ts";
 import type { Coverage } from "../node/record.ts";
-import { said } from "../node/said.ts";
+import { capitalized, said } from "../node/said.ts";
 import { ownWords } from "../node/search_refusals.ts";
 import { dateAndTime } from "../search/clock.ts";
 import { t } from "../words/words.ts";
@@ -28,6 +28,9 @@ export const notices = signal<readonly Notice[]>([]);
 // True if some nodes did not contribute to the displayed result.
 export const lacksNodes = computed(() => notices.value.some((n) => n.about === "coverage"));
 
+// The node's warning that the displayed search selects topics that the user may not read. It is usually empty.
+export const forbiddenTopics = signal("");
+
 export function showNotice(n: Notice): void {
   const all = notices.value;
   const known = all.some((o) => o.about === n.about);
@@ -41,6 +44,7 @@ export function hideNotice(about: string): void {
 
 export function clearNotices(): void {
   notices.value = [];
+  forbiddenTopics.value = "";
 }
 
 export function deletedBefore(since: number, { cutBySize }: Coverage): string {
@@ -108,6 +112,12 @@ effect(() => {
 effect(() => {
   const { sentence } = changeWarning.value;
   untracked(() => (sentence ? showNotice({ about: "change", level: "warning", text: said(sentence) }) : hideNotice("change")));
+});
+
+// This is an effect because the translations may arrive after the response.
+effect(() => {
+  const text = capitalized({ text: forbiddenTopics.value });
+  untracked(() => (text ? showNotice({ about: "forbidden", level: "warning", text }) : hideNotice("forbidden")));
 });
 
 // Reports that a live stream was interrupted and is reconnecting.

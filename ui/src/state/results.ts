@@ -9,7 +9,7 @@ import { fixed, type Range } from "../search/range.ts";
 import type { Search } from "../search/search.ts";
 import { counted } from "../words/words.ts";
 import { Lines, type Line } from "./lines.ts";
-import { sayBegun, sayCoverage, sayLate, sayOutcome, showNotice } from "./notices.ts";
+import { forbiddenTopics, sayBegun, sayCoverage, sayLate, sayOutcome, showNotice } from "./notices.ts";
 import { saySources } from "./sources.ts";
 
 export type Phase = "searching" | "connecting" | "live" | "done" | "stopped" | "failed";
@@ -205,13 +205,14 @@ export class Results {
   }
 
   // If the request started at a specific line, its range shares only one end with the search. `only` names that end.
-  protected begun({ coverage, from, to }: Head, only?: Side): void {
+  protected begun({ coverage, from, to, warning = "" }: Head, only?: Side): void {
     if (this.closed) return;
     const { searched } = this;
     if (only !== "newer") searched.from ??= from;
     if (only !== "older") searched.to ??= to;
     if (searched.from !== undefined && searched.to !== undefined) this.range.value ??= { from: searched.from, to: searched.to };
     sayBegun();
+    forbiddenTopics.value = warning;
     if (coverage.state !== "") this.coverage(coverage);
   }
   coverage(c: Coverage): void {

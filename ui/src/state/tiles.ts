@@ -75,7 +75,8 @@ export const firstLines: Counter<LogRecord[]> = (s, range, stale) => {
 export async function loadLines(url: string, stale: AbortSignal): Promise<Counted<LogRecord[]>> {
   const value: LogRecord[] = [];
   let coverage: Coverage | undefined;
-  const end = await readAnswer(url, stale, { ...collectInto(value), coverage: (c) => (coverage = c) });
+  let warning: string | undefined;
+  const end = await readAnswer(url, stale, { ...collectInto(value), begin: (head) => (warning = head.warning), coverage: (c) => (coverage = c) });
   if (end.kind === "refused") return { state: "refused", why: { text: end.reason || `HTTP ${end.status}` } };
-  return end.kind === "done" ? { state: "done", value, coverage } : { state: "broken" };
+  return end.kind === "done" ? { state: "done", value, coverage, ...(warning && { warning }) } : { state: "broken" };
 }

@@ -99,6 +99,7 @@ export const zh: Record<string, string> = {
   "Load more": "加载更多",
   "loading …": "正在加载…",
   "This time range has no earlier lines.": "搜索时段内没有更早的行。",
+  "No lines match in the topics that you may read.": "你有权读取的主题中没有匹配的行。",
   "No lines match in this time range.": "搜索时段内没有匹配的行。",
   "Search further back": "搜索更早的时间",
   "Copied": "已复制",

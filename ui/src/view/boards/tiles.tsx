@@ -2,7 +2,7 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import type { Tile } from "../../node/saved.ts";
-import { said } from "../../node/said.ts";
+import { capitalized, said } from "../../node/said.ts";
 import { moment } from "../../search/clock.ts";
 import { fromAddress, type Search } from "../../search/search.ts";
 import { sortOf } from "../../search/sort.ts";
@@ -36,6 +36,7 @@ function refreshing<T>(counter: Counter<T>, draw: (value: T, search: Search) => 
     return (
       <>
         {problem && <p class="shortcoming" role="status">{problem} {known.asOf && `(${t("as of {time}", { time: moment(known.asOf) })})`}</p>}
+        {known.warning && <p class="shortcoming">{capitalized({ text: known.warning })}</p>}
         {known.coverage?.dropRules?.map((rule) => <small class="quiet">{withCode(said(rule))}</small>)}
         {known.value !== undefined ? draw(known.value, search) : !problem && <p>{t("counting …")}</p>}
       </>

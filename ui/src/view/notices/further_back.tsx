@@ -4,7 +4,7 @@ import type { JSX } from "preact";
 import type { LogRecord } from "../../node/record.ts";
 import { dateAndTime, localTime } from "../../search/clock.ts";
 import { reaching, wider } from "../../search/range.ts";
-import { notices } from "../../state/notices.ts";
+import { forbiddenTopics, notices } from "../../state/notices.ts";
 import { go, lookBack } from "../../state/page.ts";
 import type { Results } from "../../state/results.ts";
 import { cut, LineText } from "../../text/line_view.tsx";
@@ -30,8 +30,8 @@ function Outcome({ results }: { results: Results }): JSX.Element | null {
   const looked = looker.looked.value;
   switch (looked.state) {
     case "none":
-      // Omit this message next to a hint about a mistake in the search, where it could falsely reassure the user.
-      return notices.value.some((n) => n.about === "hint") ? null : <p>{t("No earlier lines match either.")}</p>;
+      // Omit this message next to a hint or a warning about the search, where it could falsely reassure the user.
+      return forbiddenTopics.value || notices.value.some((n) => n.about === "hint") ? null : <p>{t("No earlier lines match either.")}</p>;
     case "found":
       return <Found lines={looked.lines} results={results} />;
     case "looking":
