@@ -262,6 +262,21 @@ class WebSignIn(cluster.ClusterCase):
             line = f'"did":"{event}".*"who":"{ANA}"'.encode()
             oklog.until(lambda: re.search(line, n.get("/store/query?from=1h&topic=oklog-audit", self.ops)[2]), event)
 
+    def test_a_refused_sign_in_and_a_refused_change_are_audited_with_the_name_of_the_user(self) -> None:
+        n = self.start()
+        self.sso.changed_claims = {"groups": ["guests"]}
+        self.assert_refused(n, self.ana.sign_in(n), "has no access")
+        self.sso.changed_claims = {}
+        self.ana.sign_in(n)
+        self.assertEqual(self.ana.request(n, "PUT", "/-/keep?topic=shop&disk=1h", self.ana.from_page)[0], 403)
+        outsider = issuer.bearer(self.sso.token("eve@example.com", ["guests"], aud=CLIENT))
+        self.assertEqual(n.get("/-/login", outsider)[0], 403)
+        for line in (f'"sign-in","what":"/-/signin/callback","who":"{ANA}".*"status":403',
+                     f'"sign-in","what":"/-/signin/callback","who":"{ANA}".*"status":303',
+                     f'"admin","what":"/-/keep.*"who":"{ANA}".*"method":"PUT","status":403',
+                     '"sign-in","what":"/-/login","who":"eve@example.com".*"status":403'):
+            oklog.until(lambda: re.search(line.encode(), n.get("/store/query?from=1h&topic=oklog-audit", self.ops)[2]), line)
+
     def test_consent_is_requested_once_if_offline_access_needs_it(self) -> None:
         n = self.start({"-oidc.scopes": "groups,offline_access"})
         self.sso.needs_consent = True

@@ -83,6 +83,23 @@ test("login: a real node accepts a token from the UI, and shows only that token'
   await w.close(/status of 40[13]/);
 });
 
+test("login: a link to a forbidden topic explains the missing permission, in English and Chinese", options, async () => {
+  await node.forward("mail salary 200\n", tokens.agents);
+  const cases = [
+    ["en-GB", "?topic=mail", /Your permissions do not include the topic mail,/, /^No lines match in the topics that you may read\.$/],
+    ["en-GB", "?topic=absent", /Your permissions do not include the topic absent,/, /^No lines match in the topics that you may read\.$/],
+    ["zh-CN", "?search=topic%3Dmail,hr", /你的权限不包含主题 mail, hr，/, /^你有权读取的主题中没有匹配的行。$/],
+  ] as const;
+  for (const [locale, link, notice, empty] of cases) {
+    const w = await Watched.open(browser, node.page + link, { locale });
+    await w.page.locator("#login input").fill(tokens.ann);
+    await w.page.keyboard.press("Enter");
+    await w.text(".notice", notice);
+    await w.text(".empty", empty);
+    await w.close(/status of 40[13]/);
+  }
+});
+
 test("standing: on a real node, an admin token can turn a search into an alert, which then fires", options, async () => {
   const { agents, bob, ops } = tokens;
   const w = await Watched.open(browser, node.page + "?q=burnt");
