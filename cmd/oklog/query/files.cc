@@ -98,7 +98,12 @@ class multiline_check final : public grep_sink {
       std::string_view line = take_until(rest, '\n');
       unchecked_bytes_ -= std::min(unchecked_bytes_, line.size() + 1);
       if (line.ends_with('\r')) line.remove_suffix(1);
-      warned_ = splitter.next(line) == entry_splitter::verdict::continues_entry && !line.empty();
+      using verdict = entry_splitter::verdict;
+      const verdict role = splitter.next(line);
+      const bool is_own = role == verdict::may_continue && begins_some_message(line);
+      if (is_own) splitter.leave_entry();
+      warned_ = (role == verdict::continues_entry || role == verdict::may_continue) && !is_own &&
+                !line.empty();
     }
     if (!warned_) return;
     next_.warn(file,
