@@ -152,8 +152,8 @@ half_of_day localized_half_of_day(std::string_view text) {
   take_space();
   if (!is_letter(c.peek()) && (c.peek() & 0x80) == 0) return {};
   bool is_afternoon = fold_ascii(c.peek()) == 'p';
-  const auto* const word =
-      std::ranges::find_if(words, [&c](std::string_view one) { return c.take_text(one); });
+  const auto* const word = std::ranges::find_if(
+      words, [&c](std::string_view one) { return one[0] == c.peek() && c.take_text(one); });
   if (word != words.end()) {
     is_afternoon = (word - words.begin()) % 2 == 1;
   } else {

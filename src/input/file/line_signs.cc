@@ -26,8 +26,9 @@ bool begins_with_clock(std::string_view text) {
 bool is_time(std::string_view text) {
   if (begins_with_clock(text)) return true;
   // The order of year, month and day does not matter if a time of day follows.
-  const std::size_t day = text.find_first_not_of("0123456789/.-");
-  const bool has_day = day != text.npos && day >= 5 && (text[day] == ' ' || text[day] == 'T');
+  const auto is_in_day = [](char c) { return is_digit(c) || c == '/' || c == '.' || c == '-'; };
+  const auto day = static_cast<std::size_t>(std::ranges::find_if_not(text, is_in_day) - text.begin());
+  const bool has_day = day < text.size() && day >= 5 && (text[day] == ' ' || text[day] == 'T');
   if (has_day && begins_with_clock(text.substr(day + 1))) return true;
   date_text date;
   const auto format = read_any_date(text.substr(weekday_size(text)), date);
@@ -37,20 +38,21 @@ bool is_time(std::string_view text) {
 }  // namespace
 
 bool begins_with_any(std::string_view line, std::initializer_list<std::string_view> beginnings) {
-  return std::any_of(beginnings.begin(), beginnings.end(),
-                     [line](std::string_view b) { return line.starts_with(b); });
+  // Comparing the first byte avoids most calls to memcmp().
+  return !line.empty() && std::ranges::any_of(beginnings, [line](std::string_view b) {
+    return line[0] == b[0] && line.starts_with(b);
+  });
 }
 
 std::size_t digits_in(std::string_view text) {
-  return std::min(text.find_first_not_of("0123456789"), text.size());
+  return static_cast<std::size_t>(std::ranges::find_if_not(text, is_digit) - text.begin());
 }
 
 std::string_view name_in(std::string_view line) {
-  constexpr std::string_view others = "_$.:";
   std::size_t end = 0;
   while (end < line.size()) {
     const char c = line[end];
-    if (!is_alphanumeric(c) && others.find(c) == others.npos) break;
+    if (!is_alphanumeric(c) && c != '_' && c != '$' && c != '.' && c != ':') break;
     ++end;
   }
   while (end > 0 && line[end - 1] == ':') --end;
@@ -182,9 +184,8 @@ bool is_go_place(std::string_view line) {
 }
 
 bool is_frame(std::string_view line) {
-  const std::size_t text = line.find_first_not_of(" \t");
-  if (text == line.npos) return false;
-  return (text > 0 && begins_with_any(line.substr(text), {"at ", "from "})) ||
+  const std::string_view text = trim_left(line, " \t");
+  return (text.size() < line.size() && begins_with_any(text, {"at ", "from "})) ||
          is_numbered_frame(line) || is_ruby_frame(without_tags(line)) ||
          line.starts_with("Stack trace:");
 }

@@ -207,6 +207,7 @@ result<> format_pattern::finish_layout() {
     if (part.type == part_kind::text && opened && next.text.starts_with(']')) {
       part.type = part_kind::bracketed;
     }
+    has_inner_text_ = has_inner_text_ || part.type == part_kind::text;
   }
   return {};
 }

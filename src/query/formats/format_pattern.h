@@ -24,8 +24,17 @@ namespace oklog {
 inline constexpr std::size_t format_pattern_bytes_max = 1024;
 inline constexpr std::size_t format_captures_max = 32;
 
+// Orders words by their length first, because most comparisons then need not read their text.
+struct shorter_word_first {
+  using is_transparent = void;
+  bool operator()(std::string_view a, std::string_view b) const {
+    if (a.size() != b.size() || a.empty()) return a.size() < b.size();
+    return a[0] != b[0] ? a[0] < b[0] : a < b;
+  }
+};
+
 // A format's own words for levels.
-using level_aliases = std::map<std::string, line_level, std::less<>>;
+using level_aliases = std::map<std::string, line_level, shorter_word_first>;
 line_level level_in_format(const level_aliases& words, std::string_view word);
 
 // Returns the length of the timestamp or time of day at the start of the text, or 0.
@@ -59,6 +68,7 @@ struct pattern_match {
   // The last timestamp, which most patterns of a format look for at the same offset.
   std::size_t time_at = std::string_view::npos;
   std::size_t time_size = 0;
+  std::string_view time_example;  // The last example that this timestamp resembled.
 };
 
 struct layout_part {
@@ -99,6 +109,8 @@ class format_pattern {
   // Measures how much of a line the pattern prescribes. It is 0 if the pattern has almost no
   // literal text, and so matches the lines of many programs.
   std::size_t strength() const { return strength_; }
+  // Returns true if this is a layout that accepts any text somewhere before its last part.
+  bool has_inner_text() const { return has_inner_text_; }
   // Returns the part of a layout at which match() failed, or "" for a regular expression.
   std::string failed_part(const pattern_match& state) const;
 
@@ -114,6 +126,7 @@ class format_pattern {
   std::vector<int> groups_;  // The regular expression's group for each capture.
   std::vector<pattern_capture> captures_;
   std::size_t strength_ = 0;
+  bool has_inner_text_ = false;
 };
 
 }  // namespace oklog

@@ -119,7 +119,7 @@ class layout_matcher {
           return false;
         }
         for (const std::string& choice : part.choices) {
-          if (accept(index, at, literal_end(choice, at))) return true;
+          if (may_match(choice, at) && accept(index, at, literal_end(choice, at))) return true;
         }
         return false;
     }
@@ -155,6 +155,11 @@ class layout_matcher {
     while (end < text_.size() && timestamp_size(text_.substr(end + 1)) == 0)
       end = line_end(end + 1);
     return scanned(at, end);
+  }
+
+  // Returns false if the literal's first byte already rules out a match.
+  bool may_match(std::string_view literal, std::size_t at) const {
+    return literal.empty() || is_line_end(at) || literal[0] == text_[at];
   }
 
   // Spaces in the literal also match more spaces, or the end of a line.
@@ -251,7 +256,10 @@ class layout_matcher {
 
   bool match_time(std::size_t index, std::size_t at) {  // NOLINT(misc-no-recursion)
     const std::string_view rest = text_.substr(at);
-    if (!resembles_example(rest, parts_[index].text)) return false;
+    const std::string_view example = parts_[index].text;
+    const bool was_compared = state_.time_at == at && state_.time_example == example;
+    if (!was_compared && !resembles_example(rest, example)) return false;
+    state_.time_example = example;
     if (state_.time_at != at) {
       state_.time_at = at;
       state_.time_size = timestamp_size(rest);

@@ -117,16 +117,9 @@ std::size_t message_offset(const format_pattern& pattern, const pattern_match& s
                           : static_cast<std::size_t>(begin - state.text.data());
 }
 
-// Returns true if the line matches a continuation, unless it does so only because the message of an
-// entry quotes text such as PostgreSQL's "DETAIL:  ".
 bool is_continuation(const format_rules& rules, pattern_match& state) {
-  const auto matches = [&](const format_rule& rule) { return rule.pattern.match(state); };
-  const auto continuation = std::ranges::find_if(rules.continuations, matches);
-  if (continuation == rules.continuations.end()) return false;
-  const std::size_t offset = message_offset(continuation->pattern, state);
-  if (offset == std::string_view::npos || !is_builtin_format(rules.name)) return true;
-  const auto entry = std::ranges::find_if(rules.entries, matches);
-  return entry == rules.entries.end() || message_offset(entry->pattern, state) >= offset;
+  return std::ranges::any_of(rules.continuations,
+                             [&](const format_rule& rule) { return rule.pattern.match(state); });
 }
 
 // Matches the start of an entry, or else a line that was stored apart from the rest of its entry.
@@ -247,17 +240,23 @@ line_fit log_format::fit(std::string_view line) const {
   const std::optional<std::string_view> subject = format_subject(*rules_, line);
   if (!subject) return {};
   pattern_match state(*subject, rules_->levels);
-  if (is_continuation(*rules_, state)) return {.fits = line_fit::role::continues_entry};
+  line_fit found;
   for (const format_rule& rule : rules_->entries) {
     const format_pattern& pattern = rule.first_line ? *rule.first_line : rule.pattern;
     if (!pattern.match(state)) continue;
-    line_fit found{line_fit::role::begins_entry, rule.common, rule.following, pattern.strength()};
+    found = {line_fit::role::begins_entry, rule.common, rule.following, pattern.strength()};
     for (std::size_t i = 0; i < pattern.captures().size(); ++i) {
       if (pattern.captures()[i].name == "time") found.time = state.value(i);
     }
-    return found;
+    if (rules_->continuations.empty() || !is_builtin_format(rules_->name)) break;
+    // A built-in format's continuation differs from an entry before the message, which may quote
+    // text such as PostgreSQL's "DETAIL:  ".
+    if (!pattern.has_inner_text()) return found;
+    state.text = subject->substr(0, message_offset(pattern, state));
+    break;
   }
-  return {};
+  if (is_continuation(*rules_, state)) return {.fits = line_fit::role::continues_entry};
+  return found;
 }
 
 }  // namespace oklog
