@@ -28,18 +28,11 @@ struct line_recipe {
   std::map<std::string, std::string> fields;  // An empty value means that the field is absent.
 };
 
-std::vector<line_recipe> line_recipes() {
+std::vector<line_recipe> web_server_recipes() {
   const std::string nginx = "2027/01/02 12:44:18 [error] 102#102: *7 ";
   const std::string apache = "[Sat Jan 02 12:45:57.864902 2027] [core:error] [pid 135:tid 139] ";
-  const std::string postgres = "2027-01-02 12:46:22.120 <zone>";
-  const std::string mysql = "2027-01-02 12:46:28 14 [Warning] ";
-  const std::string slow = "# Query_time: 2.5  Lock_time: 0.1\nSET timestamp=1;\nselect '<text>';";
-  const std::string ssh = "Jan  2 12:46:41 web1 sshd[7]: ";
   const std::string request = R"( [02/Jan/2027:11:45:41 +0000] "GET /a HTTP/1.1" 502 11 "-" )";
-  const std::string spring = "2027-01-02T12:00:00.123+05:45 ERROR ";
-  const std::string ids = "4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7";
-  const std::string failed = "ERROR:  invalid input \"<text>\"";
-  std::vector<line_recipe> all{
+  return {
       {"", "<ip> - <name>" + request + "\"curl\"", {{"client", "<ip>"}, {"status", "502"}}},
       {"nginx-error",
        nginx + R"(open() "/www/<text>" failed (2: No such file), client: <ip>, server: shop, )"
@@ -70,6 +63,22 @@ std::vector<line_recipe> line_recipes() {
        {{"client", "<ip>"}, {"upstream", "db:80"}}},
       {"apache-error", apache + "AH02032: Hostname <text> provided via SNI", {{"level", "error"}}},
       {"apache-error", apache + "[client ::1] no port", {{"client", "::1"}}},
+      {"traefik-access",
+       "<ip> - <name>" + request + R"("<text>" 17 "shop@file" "http://[fd00::7]:80" 3ms)",
+       {{"client", "<ip>"}, {"upstream", "[fd00::7]:80"}, {"duration", "3ms"}}},
+      {"php-fpm",
+       R"([02-Jan-2027 12:46:00] WARNING: [pool www] child 2, script '/a.php' (request: "GET )"
+       R"(/<word>") executing too slow (1.5 sec), logging)",
+       {{"pool", "www"}, {"duration", "1.5s"}}},
+      {"django", "Not Found: /<word>", {{"level", "warn"}}}};
+}
+
+std::vector<line_recipe> database_recipes() {
+  const std::string postgres = "2027-01-02 12:46:22.120 <zone>";
+  const std::string mysql = "2027-01-02 12:46:28 14 [Warning] ";
+  const std::string slow = "# Query_time: 2.5  Lock_time: 0.1\nSET timestamp=1;\nselect '<text>';";
+  const std::string failed = "ERROR:  invalid input \"<text>\"";
+  return {
       {"postgresql", postgres + " [7] @ " + failed, {{"pid", "7"}, {"level", "error"}}},
       {"postgresql", postgres + " " + failed, {{"level", "error"}}},
       {"postgresql", postgres + "-682db34a.5b4-" + failed, {{"level", "error"}}},
@@ -106,7 +115,12 @@ std::vector<line_recipe> line_recipes() {
        {{"user", "<user>"}, {"client", "<ip>"}, {"duration", "2.5s"}}},
       {"mysql-slow", "# User@Host: [] @  []\n" + slow, {{"duration", "2.5s"}}},
       {"redis", "52:M 02 Jan 2027 12:43:05.900 - Accepted <ip>:54321", {{"client", "<ip>"}}},
-      {"redis", "52:M 02 Jan 2027 12:43:05.900 # Script said <text>", {{"role", "M"}}},
+      {"redis", "52:M 02 Jan 2027 12:43:05.900 # Script said <text>", {{"role", "M"}}}};
+}
+
+std::vector<line_recipe> system_recipes() {
+  const std::string ssh = "Jan  2 12:46:41 web1 sshd[7]: ";
+  return {
       {"sshd",
        ssh + "Failed password for invalid user <text> from <ip> port 22 ssh2",
        {{"result", "Failed"}, {"user", "<text>"}, {"client", "<ip>"}}},
@@ -131,17 +145,19 @@ std::vector<line_recipe> line_recipes() {
        "cart.service: Failed with result 'exit-code'.",
        {{"result", "exit-code"}, {"unit", "cart.service"}}},
       {"systemd", "Started cart.service - <text>", {{"unit", "cart.service"}}},
-      {"traefik-access",
-       "<ip> - <name>" + request + R"("<text>" 17 "shop@file" "http://[fd00::7]:80" 3ms)",
-       {{"client", "<ip>"}, {"upstream", "[fd00::7]:80"}, {"duration", "3ms"}}},
-      {"php-fpm",
-       R"([02-Jan-2027 12:46:00] WARNING: [pool www] child 2, script '/a.php' (request: "GET )"
-       R"(/<word>") executing too slow (1.5 sec), logging)",
-       {{"pool", "www"}, {"duration", "1.5s"}}},
-      {"django", "Not Found: /<word>", {{"level", "warn"}}},
       {"logback",
        "2027-01-02 12:00:00,123 <zone> [main] INFO a.B - <text>",
        {{"thread", "main"}, {"logger", "a.B"}}}};
+}
+
+std::vector<line_recipe> line_recipes() {
+  const std::string postgres = "2027-01-02 12:46:22.120 <zone>";
+  const std::string spring = "2027-01-02T12:00:00.123+05:45 ERROR ";
+  const std::string ids = "4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7";
+  std::vector<line_recipe> all;
+  for (const auto& recipes : {web_server_recipes(), database_recipes(), system_recipes()}) {
+    all.insert(all.end(), recipes.begin(), recipes.end());
+  }
   for (const std::string prefix :
        {" [7] <user>@orders ", " [7-1] <user>@orders ", " <user>@orders ",
         " [7]: db=orders,user=<user> ", " [7] [user=<user>,db=orders] ",

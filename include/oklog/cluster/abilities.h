@@ -83,7 +83,7 @@ inline constexpr formats log_formats_format = 1U << 28;
 inline constexpr formats sorting_format = 1U << 29;
 // A drop rule can record the parser version (`field_rules`) of its preview. Capability only.
 inline constexpr formats drop_reading_format = 1U << 30;
-// Queries and saved rules can choose a version of the label rules (rule K70). Capability only.
+// Queries and saved rules can choose a version of the label rules (rule K76). Capability only.
 inline constexpr formats label_rules_format = 1U << 31;
 // All formats that this version can read. All 32 bits are in use.
 inline constexpr formats all_formats =

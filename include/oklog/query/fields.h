@@ -97,7 +97,7 @@ class field_name {
     return is_service_alias() || (name_ == service_name_label && labels_ && text_);
   }
   // Returns true if this is `service`, and a line without it gets the value of `service_name`. That
-  // value may be in the text, so a summary or column of `service` alone is not enough (rule K70).
+  // value may be in the text, so a summary or column of `service` alone is not enough (rule K76).
   bool is_service_alias() const { return may_be_alias_ && label_rules_ > first_label_rules; }
   // Returns true if the versions of the label rules (extraction.h) read this name differently.
   bool depends_on_label_rules() const { return may_be_alias_; }

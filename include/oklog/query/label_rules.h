@@ -1,5 +1,5 @@
 // Keeps the meaning of saved rules when a release changes what the name of a label means (rule
-// K70). See extraction.h for the versions.
+// K76). See extraction.h for the versions.
 //
 // A query chooses a version with the parameter `label_rules`. Without it, a client's request uses
 // the current version. Alerts, outputs, drop rules, erasures and requests from other nodes use the

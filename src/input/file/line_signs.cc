@@ -27,7 +27,8 @@ bool is_time(std::string_view text) {
   if (begins_with_clock(text)) return true;
   // The order of year, month and day does not matter if a time of day follows.
   const auto is_in_day = [](char c) { return is_digit(c) || c == '/' || c == '.' || c == '-'; };
-  const auto day = static_cast<std::size_t>(std::ranges::find_if_not(text, is_in_day) - text.begin());
+  std::size_t day = 0;
+  while (day < text.size() && is_in_day(text[day])) ++day;
   const bool has_day = day < text.size() && day >= 5 && (text[day] == ' ' || text[day] == 'T');
   if (has_day && begins_with_clock(text.substr(day + 1))) return true;
   date_text date;
