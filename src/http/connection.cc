@@ -40,6 +40,18 @@ void peek_request_line(std::string_view head, request& req) {
   infer_grpc_from_path(req);
 }
 
+request request_on(env::stream& from) {
+  request req;
+  req.remote = from.remote();
+  req.connection = &from;
+  return req;
+}
+
+void set_route_headers(const route* nearest, responder& out) {
+  if (nearest == nullptr) return;
+  for (const header& h : nearest->always) out.set(h.name, h.value);
+}
+
 }  // namespace
 
 connection::connection(env::environment env, std::unique_ptr<env::stream> stream,
@@ -96,9 +108,7 @@ env::awaitable<bool> connection::await_request() {
 
 env::awaitable<bool> connection::serve_one() {
   const boot_time started = env_.clock.boot();
-  request req;
-  req.remote = stream_->remote();
-  req.connection = stream_.get();
+  request req = request_on(*stream_);
   request_decoder decoder(limits_);
   std::optional<refusal> refused;
   router::match match;
@@ -157,9 +167,7 @@ env::awaitable<bool> connection::serve_one() {
   }
   responder out(env_, *stream_, how);
   const one_of<responder*> answering(state_.answers, &out);
-  if (match.nearest) {
-    for (const header& h : match.nearest->always) out.set(h.name, h.value);
-  }
+  set_route_headers(match.nearest, out);
   if (refused) {
     co_await door_.refuse(req, *refused, match, out);
   } else {
