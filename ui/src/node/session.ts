@@ -11,7 +11,9 @@ export const sessionExpiry = signal(0); // Changes whenever the session has been
 export const sessionProblem = signal(""); // The node's reason why the last renewal failed, in English.
 
 const csrfHeader = { "X-Oklog-Csrf": "1" };
-const retryMs = 5000;
+const retryMs = 5000; // This doubles after each failed renewal.
+const retryMsMax = 60_000;
+const patienceMs = 2000; // Other requests wait this long for a renewal.
 const requestMs = 60_000;
 const checkMs = 3000;
 const renewalMs = 30_000; // A node may wait this long for the provider.
@@ -19,15 +21,22 @@ const unfinishedKey = "oklog.renewing";
 
 let renewAt = Infinity;
 let renewing: Promise<void> | undefined;
+let renewingSince = 0;
+let failures = 0;
+let endings = 0; // Counts the calls of endSession().
 
 // With `keepalive`, the browser saves the new cookies even if this tab is closed or reloaded meanwhile.
-async function post(route: string): Promise<Response> {
+function post(route: string): Promise<Response> {
+  return fetch(`../-/signin/${route}`, { method: "POST", headers: csrfHeader, keepalive: true, signal: AbortSignal.timeout(requestMs) });
+}
+
+async function postRenewal(): Promise<Response> {
   const send = async () => {
     // Closing a tab releases its lock, so a request that it left unfinished is given time to complete.
     const leftMs = Number(attempt(() => localStorage.getItem(unfinishedKey))) - Date.now();
     if (leftMs > 0) await sleep(Math.min(leftMs, renewalMs), null);
     attempt(() => localStorage.setItem(unfinishedKey, String(Date.now() + (Date.now() >= renewAt ? renewalMs : checkMs))));
-    const response = await fetch(`../-/signin/${route}`, { method: "POST", headers: csrfHeader, keepalive: true, signal: AbortSignal.timeout(requestMs) });
+    const response = await post("renew");
     attempt(() => localStorage.removeItem(unfinishedKey));
     return response;
   };
@@ -35,12 +44,16 @@ async function post(route: string): Promise<Response> {
 }
 
 async function requestRenewal(): Promise<void> {
-  const response = await post("renew").catch(() => undefined);
+  const endingsBefore = endings;
+  renewingSince = Date.now();
+  const response = await postRenewal().catch(() => undefined);
   const body = (await response?.text().catch(() => "")) ?? "";
-  renewAt = Date.now() + retryMs;
+  if (endings !== endingsBefore) return;
+  renewAt = Date.now() + Math.min(retryMs * 2 ** failures++, retryMsMax);
   if (response?.ok && body.startsWith("{")) {
     const session: unknown = JSON.parse(body);
     renewAt = Date.now() + Number(part(session, "renew_in_ms"));
+    failures = 0;
     sessionProblem.value = "";
     sessionName.value = text(session, "name");
     sessionExpiry.value = Number(part(session, "expires"));
@@ -64,22 +77,31 @@ export function renewSessionIfDue(): void {
   if (Date.now() >= renewAt) void renewSession();
 }
 
-// Returns true if the node has removed the session's cookies.
+// Returns true if the node has ended the session. This does not wait for a renewal that is in progress, because nodes also
+// reject the cookies that such a renewal sets.
 export async function endSession(): Promise<boolean> {
   if (!(await post("end").catch(() => undefined))?.ok) return false;
+  endings++;
+  failures = 0;
+  sessionProblem.value = "";
   renewAt = Infinity;
   sessionName.value = "";
   return true;
 }
 
 // Works like fetch(), but renews an expired session and then repeats the request. Headers must be a plain object.
+// If the provider is slow, a read fails, so that the token form appears. The web UI repeats it once the session is renewed.
 export async function fetchInSession(url: string, init: RequestInit): Promise<Response> {
   const send = () => fetch(url, sessionName.peek() ? { ...init, headers: { ...(init.headers as object), ...csrfHeader } } : init);
   const response = await send();
   // The header is missing if this tab has not learned about the session yet.
   if (!["session_expired", "page_needs_header"].includes(response.headers.get("X-Oklog-Refusal") ?? "")) return response;
-  await renewSession();
-  return send();
+  const renewal = renewSession();
+  const isChange = (init.method ?? "GET") !== "GET" && !url.includes("/store/");
+  await (isChange ? renewal : Promise.race([renewal, sleep(Math.max(0, renewingSince + patienceMs - Date.now()), null)]));
+  const expiry = sessionExpiry.peek();
+  const second = await send();
+  return second.status === 401 && sessionExpiry.peek() !== expiry ? send() : second;
 }
 
 export async function offersSignOn(): Promise<boolean> {

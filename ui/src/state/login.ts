@@ -24,7 +24,7 @@ const mayHaveSession = async (): Promise<boolean> => hasSession() || offersSignO
 export async function signIn(token: string): Promise<string> {
   const guest = await showToken(token.trim());
   if (typeof guest === "string") return guest;
-  if (await mayHaveSession()) await endSession(); // Otherwise, changes would still be made as the previous user.
+  if (await mayHaveSession()) void endSession(); // Otherwise, changes would still be made as the previous user.
   name.value = guest.name;
   adminToken.value = ["admin", "alert"].includes(guest.may) ? token.trim() : "";
   markSignedIn();
