@@ -56,6 +56,7 @@ constexpr unused_rule unused_rules[] = {
      .reason = "because a stream removes duplicates by itself"},
 
     // These flags require another flag.
+    {.commands = "logout", .names = "token.file,token.plain,tls.ca", .without = "user"},
     {.commands = "alert add", .names = "set,template", .without = "notify"},
     {.commands = "query,tail,logs,stream,changes,patterns,fields,erase",
      .names = "regex",

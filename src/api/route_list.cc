@@ -346,7 +346,10 @@ constexpr route_entry for_page[] = {
     {get, "/ui/*", open, stores, "", "Serves the web UI and its files."},
     {get, "/-/login", watch, every_node, "", "Returns the client's name and permissions."},
     {post, "/-/login", watch, every_node, "", "Exchanges a token for a session cookie."},
-    {post, "/-/logout", open, every_node, "", "Deletes the session cookie."},
+    {post, "/-/logout", open, every_node, "",
+     "Ends the session that began with a token on every node, and deletes its cookie."},
+    {post, "/-/sessions/end", admin, every_node, "user",
+     "Ends all web UI sessions of one user on every node. Tokens stay valid."},
     {get, "/-/signin", open, stores, "to moved unchecked",
      "Begins a single sign-on by redirecting to the identity provider. `to` is the query and "
      "fragment of the web UI's address to return to."},
@@ -355,7 +358,7 @@ constexpr route_entry for_page[] = {
     {post, "/-/signin/renew", open, stores, "",
      "Renews a single sign-on session with the identity provider if it is about to expire."},
     {post, "/-/signin/end", open, stores, "",
-     "Ends a single sign-on session, and revokes its refresh token."},
+     "Ends a single sign-on session on every node, and revokes its refresh token."},
     {get, "/-/signin/settings", open, every_node, "",
      "Returns the issuer, client ID and scopes for `oklog login`, and whether the web UI signs "
      "users in."},

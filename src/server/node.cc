@@ -384,6 +384,7 @@ env::awaitable<result<>> process::impl::start() {
   input_stats* const stats = ingester_ ? &ingester_->book() : nullptr;
   server_->on_failure(refused_pushes(env_, stats, authorizer_, std::move(addresses)));
   loops_.spawn(dismissals_->run());
+  loops_.spawn(sign_outs_->run());
   serving_.spawn(server_->run());
   authorizer_.start(loops_);
   loops_.spawn(disk_.run());
@@ -695,6 +696,7 @@ void process::impl::add_routes() {
   api::add_status_route(routes_, *status_);
   const std::string& home = config_.store ? config_.st.log.path : config_.in.path;
   dismissals_ = std::make_unique<dismissal_keeper>(core(home), *status_, routes_);
+  sign_outs_ = std::make_unique<sign_out_keeper>(core(home), routes_);
   api::add_members_route(
       routes_, [this] { return members_now(); }, env_.clock);
   api::add_top_route(routes_, {.takes_lines = config_.ingest, .has_page = config_.store});

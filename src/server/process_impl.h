@@ -36,6 +36,7 @@
 #include "server/feature_set.h"
 #include "server/link_watch.h"
 #include "server/node.h"
+#include "server/sign_out_keeper.h"
 #include "server/slice_keeper.h"
 #include "server/status.h"
 
@@ -179,6 +180,7 @@ class process::impl {
   denied_files denied_;
   std::unique_ptr<status_reporter> status_;
   std::unique_ptr<dismissal_keeper> dismissals_;
+  std::unique_ptr<sign_out_keeper> sign_outs_;
   std::unique_ptr<env::listener> api_;
   std::unique_ptr<env::listener> otlp_;  // Null without -ingest.otlp.
   std::unique_ptr<http::server> server_;

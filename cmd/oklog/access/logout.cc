@@ -1,11 +1,15 @@
-// Implements `oklog logout`, which deletes and revokes the tokens that `oklog login` has saved.
+// Implements `oklog logout`, which deletes and revokes the tokens that `oklog login` has saved, or
+// ends a user's web UI sessions.
 #include <utility>
 
 #include "cmd/oklog/access/saved_logins.h"
+#include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
+#include "oklog/api/call.h"
+#include "oklog/base/percent.h"
 #include "oklog/env/real.h"
 #include "oklog/query/terminal.h"
 
@@ -64,15 +68,45 @@ env::awaitable<int> sign_out(env::environment env, std::vector<std::string> base
   co_return code;
 }
 
+env::awaitable<int> end_web_sessions(env::environment env, std::string base, std::string user) {
+  auto request = api::post_request(base + "/-/sessions/end?user=" + percent_encode(user));
+  const api::call_terms terms{.feature = "ending a user's sessions"};
+  const http::client client(env);
+  const auto response = co_await api::call(client, std::move(request), terms);
+  if (!response) co_return say("logout", response.error().what, exit_failed);
+  (void)write_out("Any web UI sessions of " + excerpt(user, 300) +
+                  " have ended. The user can still sign in again, and tokens stay valid.\n");
+  co_return exit_done;
+}
+
+int run_logout_of_user(const flags& f, const credentials& admin, std::string store,
+                       const std::string& user) {
+  if (user.empty()) return f.wrong("user", "expected the name of a user or a token");
+  if (store.empty()) store = "localhost:7650";
+  env::real_world world(make_stderr_logger(log_level::warn), 1);
+  command_caller self(world.env(), admin);
+  const auto base = choose_store(f, self, store);
+  if (!base) return exit_error;
+  return world.run(end_web_sessions(self.env(), *base, user), end_by);
+}
+
 }  // namespace
 
 int run_logout(const std::vector<std::string>& args) {
   std::string store;
+  std::string user;
+  credentials admin;
   flags f("logout",
           "Ends a sign-in from `oklog login`. This command deletes the saved tokens and revokes "
-          "them at the identity provider. It does not change any other token file.");
+          "them at the identity provider. It does not change any other token file. With -user, "
+          "it ends that user's web UI sessions instead, which requires the admin permission.");
   f.add("store", store, "address of the cluster to sign out of (default: all clusters)");
+  f.add("user", user,
+        "end all web UI sessions of this user or token on the cluster at -store (default for "
+        "-store: localhost)");
+  declare(f, admin);
   if (auto code = f.parse(args)) return *code;
+  if (f.given("user")) return run_logout_of_user(f, admin, store, user);
   std::vector<std::string> bases;
   for (const std::string& address : store_addresses(store)) {
     if (store.empty()) break;

@@ -429,6 +429,7 @@ constexpr command_guide command_guides[] = {
     {.verb = "logout", .examples = R"(
   oklog logout                    # sign out of every cluster, unless OKLOG_STORE is set
   oklog logout -store https://n1  # sign out of one cluster
+  oklog logout -user ana          # as an admin, end all of ana's web UI sessions
 )"},
     {.verb = "token",
      .examples = R"(

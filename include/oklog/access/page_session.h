@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -35,13 +36,22 @@ struct page_session {
   std::uint64_t line = 0;  // See principal::line.
   wall_time until;
   std::set<std::uint64_t> grants{};  // For single sign-on, principal::line of each grant.
+  std::string id{};                  // The signed part of the cookie.
+  wall_time began{};                 // For a cookie without a page_mark, this is an estimate.
+};
+
+// Makes a session distinct from the user's other sessions. Nodes before 0.8.0 reject such a cookie.
+struct page_mark {
+  wall_time began;
+  std::uint64_t random = 0;
 };
 
 wall_time page_session_end(const principal& who, wall_time now);
 
 // Returns the value of a session cookie, which contains only letters, digits and . _ - @ + % ~.
 // `keys` must not be empty, and `who` must match a line in the access file.
-std::string begin_page_session(const page_keys& keys, const principal& who, wall_time now);
+std::string begin_page_session(const page_keys& keys, const principal& who, wall_time now,
+                               const std::optional<page_mark>& mark = std::nullopt);
 // Parses a session cookie. Fails with `invalid` if the cookie has expired or was not signed with
 // `keys`. Use rules::reader() to check that the access file still allows the session.
 result<page_session> read_page_session(const page_keys& keys, std::string_view cookie,

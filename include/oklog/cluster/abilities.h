@@ -85,6 +85,8 @@ inline constexpr formats sorting_format = 1U << 29;
 inline constexpr formats drop_reading_format = 1U << 30;
 // Queries and saved rules can choose a version of the label rules (rule K76). Capability only.
 inline constexpr formats label_rules_format = 1U << 31;
+// The node enforces sign-outs, and reads cookies that are named after their cluster (rule K79).
+inline constexpr formats sign_outs_format = label_rules_format;
 // All formats that this version can read. All 32 bits are in use.
 inline constexpr formats all_formats =
     labels_format | columns_format | search_format | documents_v2_format | classes_format |

@@ -219,10 +219,8 @@ result<principal_ptr> authorizer::prove(std::string_view header, const http::req
 }
 
 principal_ptr authorizer::resume_page(const http::request& r) const {
-  const auto cookie = page_cookie(r);
-  if (!cookie) return nullptr;
   const wall_time now = env_.clock.now();
-  const auto session = access::read_page_session(keys_.pages(), *cookie, now);
+  const auto session = pages_.session_in(r);
   if (!session || (!session->grants.empty() && sign_on_ == nullptr)) return nullptr;
   auto who = file_->rules().reader(*session, now);
   auto* found = std::get_if<principal_ptr>(&who);
@@ -433,13 +431,11 @@ std::optional<refusal> authorizer::admit_body(const http::request& r) {
   return refuse(denied::body_not_signed, r.remote.ip, as_node);
 }
 
-std::string authorizer::begin_page(const principal& who) const {
-  return access::begin_page_session(keys_.pages(), who, env_.clock.now());
-}
-
-duration authorizer::page_age(const principal& who) const {
-  const wall_time now = env_.clock.now();
-  return access::page_session_end(who, now) - now;
+// A long response, such as a live tail, ends with the session that requested it.
+bool authorizer::may_stay(const http::request& r) {
+  if (r.who->by == auth_method::page && !pages_.session_in(r)) return false;
+  if (has_renewable_session(r) && !sign_on_->resume(r)) return false;
+  return may_stay(*r.who);
 }
 
 void authorizer::expect_own_agent(const std::string& secret) {

@@ -21,6 +21,7 @@
 #include "node/access/audit_log.h"
 #include "node/access/client_addresses.h"
 #include "node/access/cluster_keys.h"
+#include "node/access/page_cookies.h"
 #include "node/access/sender_pace.h"
 #include "node/access/sign_on.h"
 #include "node/cluster/membership.h"
@@ -161,7 +162,7 @@ class authorizer final : public http::gate {
   std::optional<http::refusal> admit_body(const http::request& r) override;
   void finish(const http::request& r, const http::route& to,
               http::request_outcome outcome) override;
-  bool may_stay(const http::request& r) override { return may_stay(*r.who); }
+  bool may_stay(const http::request& r) override;
 
   // --- Ingest ports
   struct sender {
@@ -180,9 +181,13 @@ class authorizer final : public http::gate {
   sender_pace& pace_of(const std::string& name) { return paces_[name]; }
   const std::map<std::string, sender_pace>& paces() const { return paces_; }
 
-  // Returns the value of a new session cookie for a client that authenticated with a token.
-  std::string begin_page(const access::principal& who) const;
-  duration page_age(const access::principal& who) const;
+  const page_cookies& pages() const { return pages_; }
+  // `sign_outs` must be set before the node accepts clients, and stay alive while it does so.
+  void use_sign_outs(sign_out_service& sign_outs) {
+    sign_outs_ = &sign_outs;
+    pages_.use_sign_outs(sign_outs);
+  }
+  sign_out_service& sign_outs() const { return *sign_outs_; }
   bool came_by_tls(const http::request& r) const { return r.secure || addresses_->of(r).by_tls; }
   // Returns the client's IP address, taking trusted proxies into account.
   std::string ip_of(const http::request& r) const { return addresses_->of(r).ip; }
@@ -245,6 +250,8 @@ class authorizer final : public http::gate {
   seldom refusals_;  // Rate-limits the log messages about denials.
   seldom bad_proofs_;
   sign_on* sign_on_ = nullptr;
+  sign_out_service* sign_outs_ = nullptr;
+  page_cookies pages_{env_, config_, keys_, members_};
 };
 
 }  // namespace oklog::node

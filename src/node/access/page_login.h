@@ -3,10 +3,13 @@
 //
 //   POST /-/login    Given "Authorization: Bearer TOKEN", sets the cookie and describes the client.
 //   GET /-/login     Describes the client, or returns 401 if a token is required.
-//   POST /-/logout   Deletes the cookie.
+//   POST /-/logout   Ends the session on every node, and deletes the cookie.
 //
 // The description is {"name":"ann","may":"read","topics":["web"] or "*","needs_token":true}.
 #pragma once
+
+#include <string>
+#include <vector>
 
 #include "node/access/authorizer.h"
 #include "oklog/http/router.h"
@@ -16,9 +19,9 @@ namespace oklog::node {
 // `auth` must outlive the router.
 void add_login_routes(http::router& routes, authorizer& auth);
 
-// Returns the value of the request's session cookie, if it has one.
-std::optional<std::string_view> page_cookie(const http::request& r);
-// Returns a Set-Cookie header value that stores `value`, or deletes the cookie if `value` is empty.
-std::string leave_page_cookie(std::string_view value, duration age, bool by_tls);
+// Returns true if the client was identified by the cookie of a sign-in with single sign-on.
+bool has_renewable_session(const http::request& r);
+// Adds a Set-Cookie header for each string.
+void set_cookies(http::responder& out, const std::vector<std::string>& cookies);
 
 }  // namespace oklog::node

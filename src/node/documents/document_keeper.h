@@ -109,6 +109,8 @@ class document_keeper final : public api::document_service,
   env::awaitable<result<>> amend(std::string kind, amendment rewrite);
   // Writes a document as "oklog", without waiting for other nodes. Fails like amend().
   env::awaitable<result<>> write_own(document::title of, std::string text);
+  // Waits until enough other nodes have saved this node's documents. Fails with `timeout`.
+  env::awaitable<result<>> spread(const http::request& request);
 
   // This event is signaled, and version() increases, on every local or remote change.
   env::event& changed() { return changed_; }
@@ -167,7 +169,6 @@ class document_keeper final : public api::document_service,
   void report_failure(const ulid& peer, const std::string& api, const error& why) override;
   std::optional<duration> fixed_pause() const;
   env::awaitable<void> wait_until_caught_up();
-  env::awaitable<result<>> spread(const http::request& request);
   void audit_change(const http::request& by, const document::title& of, const document::edition& e);
 
   env::environment env_;

@@ -39,11 +39,12 @@ wall_time time_in(const json& object, std::string_view name) {
 
 // Browsers accept a cookie with the prefix __Host- only from this exact host, over TLS.
 cookie_jar::cookie_jar(const std::vector<access::bytes32>& cluster_keys, std::string client,
-                       bool secure)
+                       std::string_view base_url)
     : keys_(cluster_keys),
       client_(std::move(client)),
-      secure_(secure),
-      prefix_(secure ? "__Host-oklog-" : "oklog-") {}
+      secure_(base_url.starts_with("https:")),
+      prefix_(secure_ ? "__Host-oklog-" : "oklog-"),
+      own_prefix_(prefix_ + access::to_hex(access::sha256(base_url)).substr(0, 8) + "-") {}
 
 // An attempt's cookie must accompany the redirect from the provider, which is another site.
 std::string cookie_jar::set_cookie(std::string_view name, std::string_view value,
@@ -114,7 +115,8 @@ std::string cookie_jar::remove(const sign_in_attempt& attempt) const {
 
 // The refresh token has its own cookie, because some providers' tokens almost fill one. Its key
 // depends on the nonce, so it cannot be combined with the cookie of another session.
-cookie_changes cookie_jar::save(const web_session& session, wall_time now) const {
+cookie_changes cookie_jar::save(const web_session& session, const http::request& r, wall_time now,
+                                bool shared_names) const {
   const json fields{{"nonce", session.nonce},
                     {"subject", session.subject},
                     {"renew", unix_ms(session.renew_at)},
@@ -127,14 +129,27 @@ cookie_changes cookie_jar::save(const web_session& session, wall_time now) const
     refresh = encrypt_cookie(keys_, "refresh " + session.nonce, session.refresh_token);
   }
   const duration age = session.ends - now;
-  return {set_cookie(prefix_ + "session", encrypt_cookie(keys_, "session " + client_, text), age),
-          set_cookie(prefix_ + "refresh", refresh, age)};
+  const std::string& prefix = shared_names ? prefix_ : own_prefix_;
+  cookie_changes changes{
+      set_cookie(prefix + "session", encrypt_cookie(keys_, "session " + client_, text), age),
+      set_cookie(prefix + "refresh", refresh, age)};
+  remove_if_ours(r, shared_names ? own_prefix_ : prefix_, now, changes);
+  return changes;
 }
 
+// A browser has both pairs of cookies if it signed in again during an upgrade.
 std::optional<web_session> cookie_jar::session_in(const http::request& r, wall_time now) const {
+  auto own = read_session(r, own_prefix_, now);
+  auto shared = read_session(r, prefix_, now);
+  return !own || (shared && shared->ends > own->ends) ? shared : own;
+}
+
+std::optional<web_session> cookie_jar::read_session(const http::request& r,
+                                                    const std::string& prefix,
+                                                    wall_time now) const {
   const cookies_by_name cookies = cookies_in(r);
   const auto decrypt = [&](const char* name, const std::string& purpose) {
-    const auto cookie = cookies.find(prefix_ + name);
+    const auto cookie = cookies.find(prefix + name);
     return cookie != cookies.end() ? decrypt_cookie(keys_, purpose, cookie->second) : std::nullopt;
   };
   const auto text = decrypt("session", "session " + client_);
@@ -156,8 +171,18 @@ std::optional<web_session> cookie_jar::session_in(const http::request& r, wall_t
   return session;
 }
 
-cookie_changes cookie_jar::remove_session() const {
-  return {set_cookie(prefix_ + "session", "", {}), set_cookie(prefix_ + "refresh", "", {})};
+void cookie_jar::remove_if_ours(const http::request& r, const std::string& prefix, wall_time now,
+                                cookie_changes& changes) const {
+  if (!read_session(r, prefix, now)) return;
+  for (const char* name : {"session", "refresh"}) {
+    changes.push_back(set_cookie(prefix + name, "", {}));
+  }
+}
+
+cookie_changes cookie_jar::remove_session(const http::request& r, wall_time now) const {
+  cookie_changes changes;
+  for (const std::string& prefix : {prefix_, own_prefix_}) remove_if_ours(r, prefix, now, changes);
+  return changes;
 }
 
 }  // namespace oklog::signon

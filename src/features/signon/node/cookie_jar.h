@@ -1,4 +1,4 @@
-// Keeps sign-in attempts and sessions in encrypted cookies, so that nodes need no shared state
+// Keeps sign-in attempts and sessions in encrypted cookies, so that any node can continue them
 // (rule K70). This code does no I/O.
 #pragma once
 
@@ -47,7 +47,9 @@ using cookie_changes = std::vector<std::string>;
 class cookie_jar {
  public:
   // `cluster_keys` must outlive the jar. Cookies that were made for another `client` are ignored.
-  cookie_jar(const std::vector<access::bytes32>& cluster_keys, std::string client, bool secure);
+  // The names of the session's cookies depend on `base_url`, the cluster's public address.
+  cookie_jar(const std::vector<access::bytes32>& cluster_keys, std::string client,
+             std::string_view base_url);
 
   // Also deletes the browser's oldest attempts if together they would make its requests too large.
   cookie_changes save(const sign_in_attempt& attempt, const http::request& r, wall_time now) const;
@@ -55,12 +57,19 @@ class cookie_jar {
                                             wall_time now) const;
   std::string remove(const sign_in_attempt& attempt) const;
 
-  cookie_changes save(const web_session& session, wall_time now) const;
+  // Nodes before 0.8.0 recognize only the names that all clusters share. The request's cookies with
+  // the other names are deleted, unless they belong to another cluster.
+  cookie_changes save(const web_session& session, const http::request& r, wall_time now,
+                      bool shared_names = false) const;
   // Returns the session until it ends, even if its ID token has expired.
   std::optional<web_session> session_in(const http::request& r, wall_time now) const;
-  cookie_changes remove_session() const;
+  cookie_changes remove_session(const http::request& r, wall_time now) const;
 
  private:
+  std::optional<web_session> read_session(const http::request& r, const std::string& prefix,
+                                          wall_time now) const;
+  void remove_if_ours(const http::request& r, const std::string& prefix, wall_time now,
+                      cookie_changes& changes) const;
   std::string attempt_cookie(std::string_view state) const;
   std::optional<sign_in_attempt> read_attempt(std::string_view value, wall_time now) const;
   std::string set_cookie(std::string_view name, std::string_view value, duration age) const;
@@ -69,6 +78,7 @@ class cookie_jar {
   std::string client_;
   bool secure_;
   std::string prefix_;
+  std::string own_prefix_;  // `prefix_` followed by a digest of the cluster's address.
 };
 
 }  // namespace oklog::signon

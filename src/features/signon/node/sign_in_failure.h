@@ -9,8 +9,9 @@
 namespace oklog::signon {
 
 enum class failure_kind {
-  refused,  // The failure concerns only this user or attempt, and it ends a session.
-  outage,   // It affects all users. The status reports it, and a session can be renewed later.
+  refused,    // The failure concerns only this user or attempt, and it ends a session.
+  temporary,  // It is not known to affect other users, and a session can be renewed later.
+  outage,     // It affects all users. The status reports it, and a session can be renewed later.
 };
 
 struct sign_in_failure {
@@ -18,7 +19,7 @@ struct sign_in_failure {
   std::string cause;   // A clause in lower case. It never contains a token, a code or the secret.
   std::string remedy;  // One or more complete sentences.
 
-  unsigned status() const { return kind == failure_kind::outage ? 503 : 403; }
+  unsigned status() const { return kind == failure_kind::refused ? 403 : 503; }
   std::string text() const { return cause + ". " + remedy; }
 };
 

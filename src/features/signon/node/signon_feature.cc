@@ -33,6 +33,7 @@ void signon_feature::start(env::task_group& tasks) {
   if (!has_issuer()) return;
   core_.auth.use_sign_on(*this);
   tasks.spawn(keys_.run());
+  if (web_) web_->start(tasks);
 }
 
 void signon_feature::add_routes(http::router& routes) {

@@ -35,9 +35,7 @@ std::string return_link_in(const http::request& r) {
   return std::string(valid ? link : "");
 }
 
-void set_cookies(http::responder& out, const cookie_changes& changes) {
-  for (const std::string& cookie : changes) out.set("Set-Cookie", cookie);
-}
+using node::set_cookies;
 
 env::awaitable<result<>> redirect_to(http::responder& out, const std::string& url) {
   out.set("Location", url);
@@ -80,8 +78,7 @@ web_sign_in::web_sign_in(const node::node_core& core, issuer_keys& keys)
                            core.settings.oidc.client_secret_file, core.settings.oidc.ca_file,
                            core.settings.oidc.proxy}),
       cookies_(core.auth.keys().secrets(),
-               core.settings.oidc.issuer + " " + core.settings.oidc.client_id,
-               base_url_.starts_with("https:")),
+               core.settings.oidc.issuer + " " + core.settings.oidc.client_id, base_url_),
       sessions_(core, keys, provider_, redirect_uri_) {
   core.env.log.info("users can sign in to the web UI with single sign-on",
                     {{"redirect_address", redirect_uri_}});
@@ -92,6 +89,12 @@ std::optional<web_session> web_sign_in::session_in(const http::request& r) const
   auto session = cookies_.session_in(r, core_.env.clock.now());
   if (session && sessions_.has_ended(*session)) return std::nullopt;
   return session;
+}
+
+void web_sign_in::save_session(const http::request& r, http::responder& out,
+                               const web_session& session) const {
+  const bool shared_names = core_.auth.sign_outs().has_older_nodes();
+  set_cookies(out, cookies_.save(session, r, core_.env.clock.now(), shared_names));
 }
 
 std::optional<node::sign_on::verdict> web_sign_in::resume(const http::request& r) const {
@@ -212,6 +215,8 @@ env::awaitable<result<>> web_sign_in::visit_provider(const http::request& r, htt
     client_accepted_ = true;
   }
   set_cookies(out, cookies_.save(attempt, r, core_.env.clock.now()));
+  // These cookies will not accompany the redirect from the provider, so finish() cannot find them.
+  set_cookies(out, core_.auth.pages().remove_others(r, core_.auth.came_by_tls(r)));
   co_return co_await redirect_to(out, authorization_url(*endpoints, attempt));
 }
 
@@ -270,7 +275,7 @@ env::awaitable<result<>> web_sign_in::finish(const http::request& r, http::respo
     if (!outcome.session.name.empty()) {
       audit("sign-in", outcome.session, r, outcome.failure->status());
     }
-    if (!outcome.session.refresh_token.empty()) co_await sessions_.end(outcome.session);
+    co_await sessions_.revoke(outcome.session);
     co_return co_await show(out, *outcome.failure, attempt->return_link);
   }
   client_accepted_ = true;
@@ -292,9 +297,9 @@ env::awaitable<result<>> web_sign_in::finish(const http::request& r, http::respo
     }
   }
   audit("sign-in", outcome.session, r, 303);
-  set_cookies(out, cookies_.save(outcome.session, core_.env.clock.now()));
+  save_session(r, out, outcome.session);
   // The cookie from an earlier sign-in with a token would take precedence.
-  out.set("Set-Cookie", node::leave_page_cookie("", {}, core_.auth.came_by_tls(r)));
+  set_cookies(out, core_.auth.pages().remove(r, core_.auth.came_by_tls(r)));
   co_return co_await redirect_to(out, base_url_ + "/ui/" + attempt->return_link);
 }
 
@@ -311,18 +316,22 @@ env::awaitable<result<>> web_sign_in::renew(const http::request& r, http::respon
     if (failure) report(*failure);
     if (!failure) trouble_.clear();
     const bool refused = failure && failure->kind == failure_kind::refused;
-    if (refused || sessions_.has_ended(*session)) {
-      co_await sessions_.end(outcome.session);
+    if (refused && core_.env.clock.now() < session->until) {
+      co_await sessions_.end(r, outcome.session);
+      session.reset();
+    } else if (refused || sessions_.has_ended(*session) || sessions_.has_ended(outcome.session)) {
+      // The session is already unusable, so it needs no entry in the limited list of sign-outs.
+      co_await sessions_.revoke(outcome.session);
       session.reset();
     } else if (!failure || outcome.session.refresh_token != session->refresh_token) {
       session = std::move(outcome.session);
-      set_cookies(out, cookies_.save(*session, core_.env.clock.now()));
+      save_session(r, out, *session);
     }
   }
   if (session && failure) co_return co_await out.send_text(503, failure->text() + "\n");
   const wall_time now = core_.env.clock.now();
   if (!session || now >= (session->refresh_token.empty() ? session->until : session->ends)) {
-    set_cookies(out, cookies_.remove_session());
+    set_cookies(out, cookies_.remove_session(r, now));
     const std::string reason = failure ? failure->text() : "";
     http::refusal ended = node::denied::session_ended;
     if (failure) ended = {403, reason, ended.code};
@@ -341,9 +350,9 @@ env::awaitable<result<>> web_sign_in::sign_out(const http::request& r, http::res
   }
   if (const auto session = session_in(r)) {
     audit("sign-out", *session, r, 200);
-    co_await sessions_.end(*session);
+    co_await sessions_.end(r, *session);
   }
-  set_cookies(out, cookies_.remove_session());
+  set_cookies(out, cookies_.remove_session(r, core_.env.clock.now()));
   co_return co_await out.send_text(200, "OK\n");
 }
 

@@ -20,6 +20,8 @@ class web_sign_in {
   // The references must outlive this object.
   web_sign_in(const node::node_core& core, issuer_keys& keys);
 
+  void start(env::task_group& tasks) { sessions_.start(tasks); }
+
   env::awaitable<result<>> begin(const http::request& r, http::responder& out);
   env::awaitable<result<>> finish(const http::request& r, http::responder& out);
   env::awaitable<result<>> renew(const http::request& r, http::responder& out);
@@ -32,6 +34,7 @@ class web_sign_in {
 
  private:
   std::optional<web_session> session_in(const http::request& r) const;
+  void save_session(const http::request& r, http::responder& out, const web_session& session) const;
   std::optional<sign_in_failure> count_visit(const http::request& r);
   sign_in_attempt new_attempt(std::string return_link) const;
   std::string authorization_url(const provider_endpoints& endpoints,
