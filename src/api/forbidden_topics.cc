@@ -1,7 +1,5 @@
 #include "api/forbidden_topics.h"
 
-#include <re2/re2.h>
-
 #include <algorithm>
 #include <cstddef>
 #include <string_view>
@@ -17,6 +15,16 @@ namespace oklog::api {
 namespace {
 
 constexpr std::size_t forbidden_names_max = 8;
+
+// Removes the anchors, flags and opening brackets at the start of a regex.
+std::string_view without_regex_opening(std::string_view regex) {
+  while (regex.starts_with('^') || regex.starts_with('(')) {
+    const std::size_t last = regex.starts_with("(?") ? regex.find_first_of(":)") : 0;
+    if (last == std::string_view::npos) break;
+    regex.remove_prefix(last + 1);
+  }
+  return regex;
+}
 
 class forbidden_topic_finder {
  public:
@@ -56,20 +64,19 @@ class forbidden_topic_finder {
 
   // A search turns a list of topics into a regex, so each of its alternatives is checked alone.
   void check_condition(const field_condition& condition, bool negated) {
-    static const re2::RE2 list(R"(((?:\^|\((?:\?\w*[:)])?)*)([^()\[]*?)([)$]*))");
     const condition_text parts = split_condition(condition.text());
     // LogQL selects topics through a derived label.
     const bool is_topic =
         condition.name().is_topic() || parts.name == std::string(derived_scope) + "topic";
     if (!is_topic || condition.negated() != negated) return;
-    std::string prefix;
-    std::string alternatives;
-    std::string suffix;
-    if (parts.op != "~" ||
-        !re2::RE2::FullMatch(parts.value, list, &prefix, &alternatives, &suffix)) {
+    const std::string_view rest = without_regex_opening(parts.value);
+    const std::string_view alternatives = trim_right(rest, ")$");
+    if (parts.op != "~" || alternatives.find_first_of("()[") != std::string_view::npos) {
       check_alternative(condition, parts.op == "=" ? parts.value : "");
       return;
     }
+    const std::string prefix = parts.value.substr(0, parts.value.size() - rest.size());
+    const std::string suffix(rest.substr(alternatives.size()));
     const bool is_anchored = prefix.find('^') != std::string::npos && suffix.ends_with('$');
     for (const std::string_view alternative : split(alternatives, '|')) {
       const std::string text = std::string("topic~").append(prefix).append(alternative) + suffix;

@@ -225,6 +225,10 @@ void admission::record(const request& req, std::string_view method, const route*
   }
 }
 
+void admission::record_hang_up(const request& req, const route& to) {
+  if (state_.keeper != nullptr) state_.keeper->finish(req, to, {.interrupted = true});
+}
+
 // Many clients connect at once when a node starts, so their ports are used to spread the times.
 bool admission::is_to_move(const route* to) const {
   if (to == nullptr || to->needs != scope::write) return false;

@@ -78,6 +78,8 @@ class admission {
   // observer, and logs the request if the node was too busy to serve it.
   void record(const request& req, std::string_view method, const route* found,
               const std::optional<refusal>& refused, const responder& out, boot_time started);
+  // Reports to the gate that the client disconnected while it was sending the body.
+  void record_hang_up(const request& req, const route& to);
 
   // Returns true if the connection occupies a place that is reserved for other routes.
   bool is_spare() const { return spare_; }

@@ -143,12 +143,8 @@ env::awaitable<bool> connection::serve_one() {
       if (!refused) refused = door_.admit_body(req);
     }
   }
-  if (refused && refused->status == 0) {
-    if (match.found != nullptr && state_.keeper != nullptr) {
-      state_.keeper->finish(req, *match.found, {.interrupted = true});
-    }
-    co_return false;
-  }
+  if (refused && refused->status == 0 && match.found) door_.record_hang_up(req, *match.found);
+  if (refused && refused->status == 0) co_return false;
 
   responder::options how = door_.response_options(req);
   how.head_only = method_label == "HEAD";
