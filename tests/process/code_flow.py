@@ -35,8 +35,13 @@ class Provider(issuer.Issuer):
         self.refresh_tokens: set[str] = set()
         self.issued: list[str] = []  # Every code and token.
         self.renewals = 0
+        self.access_token = ""  # Only the newest access token works.
+        self.user_info: Any = {"sub": "00u1"}
+        self.user_info_status = 200
+        self.user_info_requests = 0
         self.pages[issuer.DISCOVERY] |= {
             "authorization_endpoint": self.url + "/auth?tenant=1", "token_endpoint": self.url + "/token",
+            "userinfo_endpoint": self.url + "/userinfo",
             "revocation_endpoint": self.url + "/revoke", "authorization_response_iss_parameter_supported": True}
         outer = self
 
@@ -46,6 +51,10 @@ class Provider(issuer.Issuer):
                 if path == "/auth":
                     location = outer.authorize(dict(urllib.parse.parse_qsl(query)))
                     self.respond(303 if location else 400, {}, location)
+                elif path == "/userinfo":
+                    outer.user_info_requests += 1
+                    valid = self.headers["Authorization"] == "Bearer " + outer.access_token
+                    self.respond(outer.user_info_status if valid else 401, outer.user_info if valid else {})
                 else:
                     self.respond(200, outer.pages[path])
 
@@ -107,6 +116,7 @@ class Provider(issuer.Issuer):
             tokens["refresh_token"] = secrets.token_hex(self.refresh_token_bytes // 2)
             self.refresh_tokens.add(tokens["refresh_token"])
         self.issued += tokens.values()
+        self.access_token = tokens["access_token"]
         return tokens | self.changed_response
 
 

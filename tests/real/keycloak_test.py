@@ -16,6 +16,7 @@ import npm_clients
 import oklog
 import programs
 from cluster import ClusterCase
+from tinyproxy import Tinyproxy
 
 MANUAL = (programs.TOP / "docs/teams.md").read_text(encoding="utf-8")
 SECRET = "the-client-secret"
@@ -169,6 +170,21 @@ class Keycloak(ClusterCase):
         self.browse("signIn", self.ui_url + "/ui/?q=tea", "ana")
         self.server.admin("PUT", self.ana, {"enabled": False})
         self.browse("expectSignedOut")
+
+    def test_the_web_ui_takes_groups_from_userinfo_through_a_proxy_but_the_command_line_cannot(self) -> None:
+        for client in self.server.admin("GET", self.realm + "/clients"):
+            for mapper in client.get("protocolMappers", []) if client["clientId"].startswith("oklog") else []:
+                mapper["config"] |= {"id.token.claim": "false", "userinfo.token.claim": "true"}
+                self.server.admin("PUT", f"{self.realm}/clients/{client['id']}/protocol-mappers/models/{mapper['id']}", mapper)
+        self.assertIn("set -oidc.groups-from-userinfo", self.browse("visit", self.ui_url + "/-/signin", "ana", False))
+        proxy = Tinyproxy(self, 443)
+        self.nodes[0].stop()
+        self.nodes[0] = self.member("n1", *self.flags, "-api", self.ui_url.removeprefix("http://"), "-oidc.groups-from-userinfo",
+                                    "-oidc.proxy", proxy.url_with_password, peer=self.nodes[1]).start()
+        self.assertEqual(self.browse("signIn", self.ui_url + "/ui/?q=tea", "ana")["user"], "ana@example.com")
+        oklog.until(lambda: proxy.log().count("/userinfo ") >= 3, "two renewals")
+        self.assertEqual(self.browse("search", self.ui_url + "/ui/?q=tea")["lines"], ["tea for shop"])
+        self.assertIn("must be in the ID token", self.login("ana", 1))
 
     def test_the_command_line_signs_in_renews_its_token_and_signs_out(self) -> None:
         self.assertIn("none of the groups", self.login("bob", 1))

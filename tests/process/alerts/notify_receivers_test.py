@@ -2,10 +2,7 @@
 import http.server
 import json
 import os
-import pathlib
-import shutil
 import ssl
-import subprocess
 import threading
 import unittest
 from email.message import Message
@@ -13,6 +10,7 @@ from typing import Any, NamedTuple
 
 import oklog
 from alerts.alerts_test import AlertCase
+from tinyproxy import Tinyproxy
 
 KEY = "0123456789abcdef0123456789abcdef"
 
@@ -120,19 +118,10 @@ class Receivers(AlertCase):
 class Proxy(AlertCase):
     def setUp(self) -> None:
         super().setUp()
-        if not shutil.which("tinyproxy"):
-            self.skipTest("tinyproxy is not installed")
         self.certs = os.path.join(self.where, "certs")
         self.assertEqual(oklog.run("tls", self.certs, "127.0.0.1").returncode, 0)
         self.plain, self.secure = Service(self), Service(self, self.certs)
-        port, self.log = oklog.free_port(), pathlib.Path(self.where, "proxy.log")
-        # Like most proxies, this one allows CONNECT only to the port for TLS.
-        config = f"Listen 127.0.0.1\nPort {port}\nConnectPort {self.secure.port}\nBasicAuth ann s3cret\nLogLevel Info\n"
-        with self.log.open("wb") as log:
-            proxy = subprocess.Popen(["tinyproxy", "-d", "-c", self.private_file("proxy.conf", config)], stdout=log, stderr=log)
-        self.addCleanup(self.end, proxy)
-        oklog.until(lambda: "Accepting connections" in self.log.read_text(encoding="utf-8"), "the proxy")
-        self.address = ("-set", f"proxy=http://127.0.0.1:{port}")
+        self.address = ("-set", "proxy=" + Tinyproxy(self, self.secure.port).url)
         self.proxy = (*self.address, "-set", "proxy.user=ann", "-set", "proxy.password.file=" + self.private_file("pw", "s3cret"))
 
     def test_alert_notifications_are_sent_through_the_configured_proxy(self) -> None:

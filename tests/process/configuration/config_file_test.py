@@ -50,6 +50,7 @@ class ConfigFile(oklog.Case):
                 "tls.key": certificates + "/localhost.key", "ui.url": "http://localhost:7650", "store.columns": "off",
                 "oidc.issuer": "https://127.0.0.1:1", "oidc.audience": "oklog", "oidc.ca": certificates + "/ca.crt",
                 "oidc.client-id": "oklog-web", "oidc.cli-client-id": "oklog-cli", "oidc.scopes": "groups",
+                "oidc.proxy": "http://127.0.0.1:1",
                 "bucket": "s3://logs/tea", "bucket.endpoint": "https://127.0.0.1:1", "bucket.region": "eu-west-1",
                 "bucket.style": "path", "bucket.ca": certificates + "/ca.crt", "bucket.proxy": "http://127.0.0.1:1",
                 "bucket.sse": "aws:kms", "bucket.sse-key": "alias/tea"}
