@@ -32,7 +32,9 @@ own_host_names::own_host_names(env::environment env, const config& settings, std
 std::optional<own_host_names::name_set> own_host_names::read_if_changed() {
   std::string version = "read";
   for (const char* path : host_name_files) {
-    const auto facts = env_.fs.facts_of(path);
+    const auto file = env_.fs.open_given(path);
+    if (!file) continue;
+    const auto facts = (*file)->facts();
     if (!facts) continue;
     version += " " + std::to_string(facts->bytes) + " " + std::to_string(unix_ms(facts->modified));
   }
