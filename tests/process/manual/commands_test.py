@@ -252,7 +252,7 @@ class WithANode(Shown):
         self.assertIn("errors", self.prints("oklog alert list"))
 
     def test_the_readme_finds_the_errors_in_the_logs_of_an_ordinary_server(self) -> None:
-        """The node sees a private /var/log and no journal. A namespace makes it root, so it needs no sudo."""
+        """The agent sees a private /var/log and no journal. A namespace makes it root, so it needs no sudo."""
         start, = self.block("README.md", "system logs")
         search, = self.block("README.md", "system search")
         now = time.strftime("%Y/%m/%d %H:%M:%S", time.gmtime())
@@ -263,12 +263,8 @@ class WithANode(Shown):
         as_root = f"unshare --map-root-user --mount sh -c {shlex.quote(script)} sh"
         if self.shell(as_root + " true").wait(oklog.PATIENCE) != 0:
             self.skipTest("mount namespaces are unavailable")
-        file = pathlib.Path(self.where, "addresses")
-        ports = "".join(f" -{flag} :0" for flag in ("api", "cluster", "ingest.fast", "ingest.durable"))
-        self.shell(f"{start.replace('sudo', as_root)}{ports} -addr.file {file}")
-        oklog.until(file.exists, "the node")
-        shown = search.replace("query", "query -store " + json.loads(file.read_text(encoding="ascii"))["api"])
-        oklog.until(lambda: self.shell(shown).communicate()[0] == "nginx\t2\nshop\t1\n", "the errors of both services")
+        self.shell(f"{start.replace('sudo', as_root)} -spool {self.where}/spool tcp://{self.n.fast}")
+        oklog.until(lambda: self.shell(search).communicate()[0] == "nginx\t2\nshop\t1\n", "the errors of both services")
 
     def test_the_documented_ways_to_send_lines_work(self) -> None:
         pipe, files, agent, _, status = self.block("docs/agent.md", "ways to send")
