@@ -39,6 +39,17 @@ TEST_CASE(
   CHECK(identity_of(d).cluster == ulid{8, 9});
 }
 
+TEST_CASE("abilities: a node reports that it runs as root in one byte that older versions ignore") {
+  member_data d = data_of(1);
+  set_documents_known(d, documents_known);
+  CHECK_FALSE(runs_as_root(d));
+  const std::size_t size = d.extra.size();
+  set_runs_as_root(d);
+  CHECK(runs_as_root(d));
+  CHECK(documents_known_by(d) == documents_known);
+  CHECK(d.extra.size() == size + 1);
+}
+
 TEST_CASE("abilities: a truncated list of supported formats in a gossip message is ignored") {
   member_data d = data_of(1);
   for (const std::string& value : {std::string("\x03\x01\x81", 3), std::string("\x03\x00", 2),

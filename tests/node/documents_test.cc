@@ -300,6 +300,7 @@ TEST_CASE("documents: settings that refer to files or programs on the node are d
   }
   for (const char* text : {R"({"to":"es://search:9200/logs-%Y.%m.%d","question":"q=file:"})",
                            R"({"to":"kafka://k:9092/t","settings":{"client.id":"x"}})",
+                           R"({"notify":["alertmanager://h"],"settings":{"label.path":"x"}})",
                            R"({"question":"q=x"})", R"({"notify":["https://h"],"settings":{}})"}) {
     INFO(text);
     CHECK_FALSE(reaches_machine(text));
@@ -330,6 +331,7 @@ TEST_CASE(
   CHECK(refused.status == 400);
   CHECK(refused.body.find("docs/access.md") != std::string::npos);
   CHECK(put(here, to_file, "", {{"X-Forwarded-For", "10.0.0.9"}}).status == 400);
+  CHECK(put(here, to_file, "", {{std::string(http::relayed_header), "1"}}).status == 400);
   const auto written = put(here, to_file, "");
   REQUIRE(written.status == 200);
   // A remote client may save the output as paused, but may not change its destination.
