@@ -155,7 +155,10 @@ TEST_CASE("K73: a line with its own level, timestamp or request ends a format's 
       messages.end(),
       {"[exec-1] INFO com.shop.Pay - order 4", " WARN slow", "ERROR: no",
        "shop 2027-01-04 10:00:01 ready", "    ERROR: no card", "TypeError: no\n    at f (a.js:1:2)",
-       printed_trace, "com.shop.NoStock: tea\n\tat shop.Gate.run(Gate.java:9)"});
+       printed_trace, "com.shop.NoStock: tea\n\tat shop.Gate.run(Gate.java:9)",
+       "log4j:ERROR setFile(null,true) call failed.", "cp: cannot create regular file '/a'",
+       "/bin/sh: 1: backup: not found",
+       "# A fatal error has been detected by the Java Runtime Environment:"});
   for (const std::string& message : messages) {
     check_entries_stay_apart("tomcat", {tomcat_notice + "\nplain text", message, tomcat_notice});
   }

@@ -194,7 +194,7 @@ class entry_body {
       if (is_trace) return is_second_trace || (!layout.is_logged && is_unrelated());
     }
     return begins_crash_report(line) || begins_with_any(line, {"panic: ", "fatal error: "}) ||
-           has_own_heading(line);
+           has_own_heading(line) || (is_failure_of_command(line) && is_harmless(at));
   }
 
   // The lines between an exception and its first frame are the exception's message.

@@ -144,6 +144,14 @@ bool is_logger_line(std::string_view line) {
           heading_reader().level(line) != line_level::none);
 }
 
+bool is_failure_of_command(std::string_view line) {
+  if (line.starts_with("# ")) return line.find("the Java Runtime Environment") != line.npos;
+  const std::string_view command = line.substr(0, line.find(' '));
+  return command.ends_with(':') && command.size() < line.size() &&
+         (command[0] == '/' || (command[0] >= 'a' && command[0] <= 'z')) &&
+         (reports_failure(line) || line.ends_with(" not found") || line.ends_with(" denied"));
+}
+
 bool has_own_heading(std::string_view line) {
   if (line.starts_with(' ')) {  // Some loggers pad their level or time on the left.
     return begins_with_time(trim_left(line)) || leading_level(line.substr(1)) != line_level::none;
@@ -159,6 +167,11 @@ bool has_own_heading(std::string_view line) {
   const bool has_time =
       may_have.time && is_dated(line.substr(0, line.find('\''))) && !line.ends_with(" GMT");
   if (has_time || begins_message(line) || is_logged_request(line, may_have.status)) return true;
+  // Log4j reports its own problems as "log4j:ERROR ...".
+  if (leading_level(line.substr(line.find_first_of(": ") + 1)) != line_level::none &&
+      line.find(':') < line.find(' ')) {
+    return true;
+  }
   // Crash reports have titles such as "------ STACK TRACE ------".
   const line_level level = heading_reader().level(line);
   return begins_with_any(line, {"---", "===", "***"}) ? level >= line_level::warn

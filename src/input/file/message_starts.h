@@ -27,6 +27,8 @@ bool is_logger_line(std::string_view line);
 // Matches a line that has its own level, timestamp or request. Outside stack traces and
 // statements, such a line begins a message.
 bool has_own_heading(std::string_view line);
+// Returns true for a line such as "cp: cannot create ...", and for the title of a JVM's crash.
+bool is_failure_of_command(std::string_view line);
 
 struct trace_layout {
   std::size_t first_frame = std::string_view::npos;  // The offset of the first frame, if any.
