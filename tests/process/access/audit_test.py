@@ -28,7 +28,7 @@ class GuardedCase(oklog.Case):
         return {"Authorization": "Bearer " + self.tokens[who]}
 
     def run_as(self, who: str, *args: str, stdin: bytes = b"") -> Any:
-        return oklog.run(*args, "-store", self.n.api, stdin=stdin, env={"OKLOG_TOKEN": self.tokens[who]})
+        return oklog.run(*args, stdin=stdin, env={"OKLOG_STORE": self.n.api, "OKLOG_TOKEN": self.tokens[who]})
 
 
 class ForbiddenTopics(GuardedCase):
@@ -42,10 +42,10 @@ class ForbiddenTopics(GuardedCase):
             self.assertEqual(sent.returncode, 0, sent.stderr)
 
     def test_every_command_warns_once_and_in_the_same_way_for_a_topic_that_does_not_exist(self) -> None:
-        for command in ("query -topic {} failed", "query -where topic={}", "query -search topic:{}", "query -topic {} -count",
-                        "query -topic {} -sort n", "query -topic {} -fields", "query -topic {} -calc sum(n)", "tail -topic {}",
+        for command in ("query -topic {} failed", "query -where topic={}", "query -search topic:{}", "query -topic {} -c",
+                        "query -topic {} -sort n", "query -topic {} -top n", "query -topic {} -calc sum(n)", "tail -topic {}",
                         "grep --topic {} failed", "logs -topic {}", "patterns -topic {}", "labels -topic {}",
-                        "changes -topic {}"):
+                        "changes -topic {}", "fields -topic {}"):
             with self.subTest(command):
                 real, absent = (self.run_as("ann", *command.format(topic).split()) for topic in ("pay", "absent"))
                 self.assertEqual(real.stderr.decode().count(self.WARNING), 1, real.stderr)
@@ -69,7 +69,7 @@ class ForbiddenTopics(GuardedCase):
 
     def test_mcp_tools_and_logql_queries_return_the_warning(self) -> None:
         call = {"jsonrpc": "2.0", "id": 1, "method": "tools/call",
-                "params": {"name": "search_logs", "arguments": {"search": "topic=pay"}}}
+                "params": {"name": "search_lines", "arguments": {"search": "topic=pay"}}}
         result = self.run_as("ann", "mcp", stdin=json.dumps(call).encode() + b"\n").stdout.decode()
         self.assertEqual(result.count(self.WARNING), 1, result)
         for query in ('{topic="pay"}', '{topic=~"shop|pay"}', 'count_over_time({topic="pay"}[5m])'):

@@ -92,7 +92,7 @@ test("login: a link to a forbidden topic explains the missing permission, in Eng
   ] as const;
   for (const [locale, link, notice, empty] of cases) {
     const w = await Watched.open(browser, node.page + link, { locale });
-    await w.page.locator("#login input").fill(tokens.ann);
+    await w.page.locator("#token").fill(tokens.ann);
     await w.page.keyboard.press("Enter");
     await w.text(".notice", notice);
     await w.text(".empty", empty);
