@@ -60,6 +60,9 @@ class Mixed(cluster.ClusterCase):
         self.assertEqual(older.lines("-top", "service").split()[:2], [b"cart", b"2"])
         self.assertIn("only a field or label", released.do(self.where, newer, "alert", "add", "a", "-by", "service",
                                                            "-more-than", "9"))
+        for rule in (("alert", "add", "b", "-by", "source", "-more-than", "9"),
+                     ("drop", "add", "c", "-topic", "default", "-search", "service_name=db", "-yes", "-anyway")):
+            self.assertIn("does not see the source and service", released.do(self.where, newer, *rule))
 
     def test_k76_saved_rules_keep_the_meaning_of_service_after_a_pause_and_config_apply(self):
         node = self.node(*oklog.QUICK, "-api", oklog.free_address())

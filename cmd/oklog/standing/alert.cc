@@ -397,7 +397,7 @@ env::awaitable<int> add_alert(http::client by, std::string node, std::string nam
                           : name + ": " + rule.condition() + by_field + restrictions_text(rule) +
                                 topics + "; " + whom_of(rule) + "\n");
   for (const query_warning& w : query_warnings(api::parameters_of_rule(written->is.text))) {
-    if (w.code == "earlier_service") (void)say_alert("warning: " + w.text, exit_done);
+    if (w.code.starts_with("earlier_")) (void)say_alert("warning: " + w.text, exit_done);
   }
   const std::string warning = co_await warning_from_lines(by, node, saved, rule.calc.condition());
   if (!warning.empty()) (void)say_alert(warning, exit_done);

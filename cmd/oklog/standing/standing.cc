@@ -95,7 +95,7 @@ env::awaitable<int> add_transfer(http::client by, std::string node, std::string 
                             ", starting from " + format_rfc3339(rule.from) +
                             ". Run `oklog standing show " + name + "` to see its progress.\n");
   for (const query_warning& w : query_warnings(api::parameters_of_rule(written->is.text))) {
-    if (w.code == "earlier_service") (void)say_standing("warning: " + w.text, exit_done);
+    if (w.code.starts_with("earlier_")) (void)say_standing("warning: " + w.text, exit_done);
   }
   const std::string warning = co_await warning_from_lines(by, node, rule.question, std::string());
   if (!warning.empty()) (void)say_standing(warning, exit_done);

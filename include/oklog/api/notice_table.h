@@ -542,6 +542,10 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"drop_needs_upgrade",
      "some nodes run an older version that ignores drop rules and does not mention them in query "
      "results. Upgrade these nodes: {nodes}"},
+    {"drop_earlier_origin",
+     "this rule does not see the source and service that oklog adds to lines from Filebeat, "
+     "Logstash and Fluentd, because it was first saved while a node ran oklog 0.7.0 or earlier. If "
+     "it should, remove it and add it again once all nodes are upgraded"},
     {"drop_earlier_service",
      "in this rule, \"service\" means only a field or label with that name, because the rule was "
      "first saved while a node ran oklog 0.7.0 or earlier. To include the services that oklog "

@@ -24,7 +24,7 @@ namespace oklog {
 namespace {
 
 // The web UI translates these messages by their codes (ui/src/words/said_zh.ts).
-constexpr std::array<std::pair<std::string_view, std::string_view>, 23> warning_wordings{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 24> warning_wordings{{
     {"final_break",
      "{text} ends with a line break, so it cannot match the end of a line. In YAML, use >- or |- "
      "instead of > or |"},
@@ -77,6 +77,10 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 23> warning_
      "in this rule, {text} means only a field or label with that name, because the rule was first "
      "saved while a node ran oklog 0.7.0 or earlier. To include the services that oklog derives, "
      "use service_name instead"},
+    {"earlier_origin",
+     "this rule does not see the source and service that oklog adds to lines from Filebeat, "
+     "Logstash and Fluentd, because it was first saved while a node ran oklog 0.7.0 or earlier. If "
+     "it should, remove it and add it again once all nodes are upgraded"},
 }};
 
 // The kinds of text in a query. Each check applies to some of them.
@@ -307,8 +311,11 @@ class query_checker {
       return found == asked.end() ? std::string() : found->second;
     };
     parameter_ = "where";
-    if (depends_on_label_rules(q, value_of("by"), value_of("calc")))
+    if (depends_on_label_rules(q, value_of("by"), value_of("calc"))) {
       add("earlier_service", std::string(service_field));
+    } else if (should_save_label_rules(q, value_of("by"), value_of("calc"))) {
+      add("earlier_origin", "");
+    }
   }
 
   void check_text(const std::string& text, text_role role) {

@@ -79,7 +79,8 @@ class PushedOrigins(AlertCase):
         rule["question"] = rule["question"].replace("label_rules=2", "label_rules=1")
         request = urllib.request.Request(f"http://{self.n.api}/documents/alert/old", json.dumps(rule).encode(),
                                          {"If-None-Match": "*", "Content-Type": "application/json"}, method="PUT")
-        urllib.request.urlopen(request, timeout=oklog.PATIENCE).close()
+        with urllib.request.urlopen(request, timeout=oklog.PATIENCE) as saved:
+            self.assertIn(b"earlier_origin", saved.read())
         self.do("drop", "add", "quiet", "-topic", "default", "-search", "source=" + NGINX, "-yes", "-anyway")
         self.push(bulk((SHOP, "declined"), (NGINX, "GET /tea"), ("/var/log/mail/a.log", "secret")))
         self.do("erase", "-where", "service_name=mail", "-yes")

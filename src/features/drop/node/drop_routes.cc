@@ -65,18 +65,20 @@ parameters selection_of(const drop::terms& what) {
 }
 
 // A rule keeps its version of the label rules while its search and grouping stay the same. Returns
-// true if the rule depends on the version, but has to use the first one (rule K76).
-result<bool> choose_label_rules(drop::terms& what, const drop::period* before,
-                                const new_formats& formats) {
+// a note if the rule depends on the version, but has to use the first one (rule K76).
+result<std::optional<api::notice>> choose_label_rules(drop::terms& what, const drop::period* before,
+                                                      const new_formats& formats) {
   TRY_LET(const query q, drop::unbound_query_of(what));
-  if (!should_save_label_rules(q, what.by)) return false;
+  if (!should_save_label_rules(q, what.by)) return std::nullopt;
   if (before != nullptr && before->what.by == what.by &&
       selection_of(before->what) == selection_of(what)) {
     what.label_rules = before->what.label_rules;
   } else if (formats.nobody_lacks(cluster::label_rules_format)) {
     what.label_rules = current_label_rules;
   }
-  return what.label_rules == 0 && depends_on_label_rules(q, what.by);
+  if (what.label_rules != 0) return std::nullopt;
+  return depends_on_label_rules(q, what.by) ? make_notice("drop_earlier_service")
+                                            : make_notice("drop_earlier_origin");
 }
 
 // Adds the definitions of the log formats that the rule is to be previewed and saved with.
@@ -208,11 +210,11 @@ env::awaitable<result<>> drop_handlers::plan(const http::request& r, http::respo
   const auto saved = feature.rules().find(name);
   const drop::period* const before =
       saved != feature.rules().end() ? saved->second.current() : nullptr;
-  CO_TRY_LET(const bool has_earlier_meaning, choose_label_rules(what, before, core.formats));
+  CO_TRY_LET(const auto earlier_meaning, choose_label_rules(what, before, core.formats));
   CO_TRY(co_await add_definitions(core, what));
   CO_TRY_LET(drop::plan planned, co_await preview_drop(core, what, out));
   CO_TRY(add_notes(name, planned));
-  if (has_earlier_meaning) planned.notes.push_back(make_notice("drop_earlier_service"));
+  if (earlier_meaning) planned.notes.push_back(*earlier_meaning);
   if (saves && (planned.objections.empty() || r.param("anyway") == "1")) {
     CO_TRY_LET(planned.since, co_await write(r, name, what));
   }
