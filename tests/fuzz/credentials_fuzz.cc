@@ -120,7 +120,7 @@ void check_oauth_response(std::string_view body) {
 
 void check_cookies(std::string_view header) {
   const std::vector<access::bytes32> keys(2);
-  const signon::cookie_jar jar(keys, "client", false);
+  const signon::cookie_jar jar(keys, "client", "http://localhost");
   http::request r;
   r.headers.push_back({"Cookie", std::string(header)});
   ASSERT(!jar.session_in(r, now), "a session cannot be forged");

@@ -215,7 +215,7 @@ TEST_CASE("access: the web UI exchanges a token for a session cookie, and can lo
   REQUIRE(in.status == 200);
   CHECK(nlohmann::json::parse(in.body)["name"] == "ops");
   const std::string cookie = in.header("Set-Cookie");
-  CHECK(cookie.starts_with("oklog="));
+  CHECK(cookie.starts_with("oklog-"));
   CHECK(cookie.find("; HttpOnly; SameSite=Strict") != std::string::npos);
   CHECK(cookie.find(token_of(ops)) == std::string::npos);
   const http::header_list kept{{"Cookie", cookie.substr(0, cookie.find(';'))}};
@@ -224,6 +224,7 @@ TEST_CASE("access: the web UI exchanges a token for a session cookie, and can lo
   CHECK(n.ask(http::method::post, "/-/drain?cancel", kept).status == 401);
   const answer out = n.ask(http::method::post, "/-/logout", kept);
   CHECK(out.header("Set-Cookie").find("Max-Age=0") != std::string::npos);
+  CHECK(n.ask(http::method::get, query_target(""), kept).status == 401);
 }
 
 TEST_CASE(

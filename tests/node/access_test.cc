@@ -35,6 +35,7 @@ const std::set<std::pair<std::string, scope>> declared = {
     {"/ui", scope::open},
     {"/ui/", scope::open},
     {"/-/logout", scope::open},
+    {"/-/sessions/end", scope::admin},
     {"/-/signin", scope::open},
     {"/-/signin/callback", scope::open},
     {"/-/signin/end", scope::open},

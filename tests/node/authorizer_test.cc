@@ -116,14 +116,20 @@ TEST_CASE("access: repeated attempts with a wrong token are also throttled on th
 
 TEST_CASE("access: over TLS, the session cookie is restricted to this host by the __Host- prefix",
           "[node]") {
-  const std::string safe = node::leave_page_cookie("value", 1h, true);
-  CHECK(safe.starts_with("__Host-oklog=value; Path=/; "));
+  guarded_api d(who_has_rights);
+  const http::route to = needing(scope::read);
+  http::request r = d.request(to, bearer(someone));
+  REQUIRE(d.status(r, to) == 0);
+  const std::string safe = d.keeper->pages().begin(r, *r.who, true).back();
+  CHECK(safe.starts_with("__Host-oklog-"));
+  CHECK(safe.find("; Path=/; ") != std::string::npos);
   CHECK(safe.ends_with("; Secure"));
   CHECK(safe.find("Domain") == std::string::npos);
-  // This cookie takes precedence over a plain one that a service on another port has set.
-  http::request r;
-  r.headers = {{"Cookie", "oklog=other; __Host-oklog=value"}};
-  CHECK(node::page_cookie(r) == "value");
+  // This cookie takes precedence over a newer plain one that a service on another port has set.
+  d.world.run_for(1min);
+  const std::string plain = d.keeper->pages().begin(r, *r.who, false).back();
+  r.headers = {{"Cookie", safe.substr(0, safe.find(';'))}, {"Cookie", plain}};
+  CHECK(safe.find(d.keeper->pages().session_in(r).value().id) != std::string::npos);
 }
 
 }  // namespace oklog::guard_test

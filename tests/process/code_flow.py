@@ -4,6 +4,7 @@ import hashlib
 import http.server
 import json
 import secrets
+import threading
 import time
 import urllib.parse
 from typing import Any
@@ -31,6 +32,9 @@ class Provider(issuer.Issuer):
         self.is_down = False
         self.outage_status = 502
         self.delay = 0.0
+        self.renewal_status = 0  # If this is set, renewals fail with it, as Dex's do for a deleted user.
+        self.may_revoke = threading.Event()  # Revocations hang while this is cleared.
+        self.may_revoke.set()
         self.codes: dict[str, dict[str, str]] = {}
         self.refresh_tokens: set[str] = set()
         self.issued: list[str] = []  # Every code and token.
@@ -66,8 +70,12 @@ class Provider(issuer.Issuer):
                 if outer.is_down or client != [CLIENT, SECRET]:
                     self.respond(401, {"error": "invalid_client"})
                 elif self.path == "/revoke":
+                    outer.may_revoke.wait()
                     outer.refresh_tokens.discard(form["token"])
                     self.respond(200, {})
+                elif outer.renewal_status and "refresh_token" in form:
+                    outer.renewals += 1
+                    self.respond(outer.renewal_status, {"error": "invalid_request"})
                 else:
                     body = outer.grant(form)
                     self.respond(400 if "error" in body else 200, body)

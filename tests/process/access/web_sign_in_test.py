@@ -1,6 +1,7 @@
 """Tests the routes with which the web UI signs users in, including each check and each failure (rule K70)."""
 import base64
 import concurrent.futures
+import hashlib
 import json
 import os
 import re
@@ -18,7 +19,7 @@ BASE = "https://logs.example.com/logs"
 UI = BASE + "/ui/"
 CALLBACK = BASE + "/-/signin/callback"
 ACCESS = "shop alert shop group:shop-devs\nmail write mail group:mailers\nsre admin * group:sre\n"
-SESSION = "__Host-oklog-session"
+SESSION = f"__Host-oklog-{hashlib.sha256(BASE.encode()).hexdigest()[:8]}-session"
 
 
 def new_key() -> str:

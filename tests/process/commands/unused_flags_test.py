@@ -65,6 +65,7 @@ USED = {
 # In each entry, the first command line warns that the flag has no effect, and the second one uses the flag.
 COMBINATIONS = [
     ("set", "alert add a -more-than 1 -set user=a", "alert add a -more-than 1 -set user=a -notify chat"),
+    ("token.plain", "logout -token.plain", "logout -token.plain -user a"),
     ("regex", "query -regex -where a=b", "query -regex a.b"),
     ("regex", "query -regex", "query -regex=false"),
     ("token.plain", "forward -token.plain -config.check -config /dev/null es://{nobody}/logs",

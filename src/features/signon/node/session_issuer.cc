@@ -133,8 +133,8 @@ env::awaitable<session_outcome> session_issuer::apply(web_session session, token
   co_return session_outcome{std::move(session), std::nullopt};
 }
 
-// Some providers, such as Dex, respond with status 500 if a user has been deleted. To tell this from
-// an outage, the node sends a made-up code or token, which a working provider rejects.
+// Some providers, such as Dex, respond with status 500 if a user has been deleted. To tell this
+// from an outage, the node sends a made-up code or token, which a working provider rejects.
 env::awaitable<sign_in_failure> session_issuer::diagnose(oauth_error error,
                                                          bool from_user_info) {
   sign_in_failure failure = explain(error, redirect_uri_);
