@@ -107,7 +107,8 @@ void append_sent_level(std::string& fields, std::string_view message, line_level
   if (earlier == line_level::none) return append_field(fields, "level", name(sent));
   if (own == sent || (own != line_level::none && may_be_default)) return;
   // A failed request keeps the level that its status implies.
-  if (own != line_level::none && reader.stated_level(message) == line_level::none) return;
+  const auto stated = [&] { return reader.stated_level(message); };
+  if (own != line_level::none && added_formats::without(stated, 6) == line_level::none) return;
   correct_level(fields, message, sent);
 }
 

@@ -240,10 +240,9 @@ result<summary_page_ptr> file_summaries::find_stated_levels() const {
     for (std::uint32_t block = 0; block < blocks_; ++block) {
       const summary_page::entry& entry = page->original_->of(block);
       const summary_page::entry& status = statuses->of(block);
-      const auto is_error = [&](const auto& one) { return page->values_[one.value] == "error"; };
       const bool lacks_status = status.kind == summary_kind::listed && status.shares.empty();
-      const bool is_valid = entry.kind == summary_kind::listed && entry.lines >= records_[block] &&
-                            (lacks_status || std::ranges::none_of(entry.shares, is_error));
+      const bool is_valid =
+          entry.kind == summary_kind::listed && entry.lines >= records_[block] && lacks_status;
       page->entries_.push_back(is_valid ? entry : summary_page::entry());
       page->entries_.back().block = block;
     }

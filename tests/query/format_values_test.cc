@@ -324,11 +324,9 @@ TEST_CASE("formats: a visitor's text cannot set the client, user, result or upst
       for (const std::string name : {"client", "user", "result", "upstream"}) {
         const auto expected = recipe.fields.find(name);
         const bool is_expected = expected != recipe.fields.end();
-        // The general rules read pairs such as client=1 in any line, unless a format has the field.
+        // The general rules read pairs such as client=1 in a format that lacks the field.
         const bool is_pair = line.find(name + "=") != line.npos;
-        if (format ? !format->has_field(name) && (is_pair || !is_expected)
-                   : is_pair || !is_expected)
-          continue;
+        if (format ? !format->has_field(name) && (is_pair || !is_expected) : !is_expected) continue;
         const std::string found = queried_value(recipe.format, line, name);
         expected_values += is_expected ? 1 : 0;
         if (found.empty()) continue;
@@ -339,6 +337,104 @@ TEST_CASE("formats: a visitor's text cannot set the client, user, result or upst
     }
   }
   CHECK(found_values > expected_values * 9 / 10);
+}
+
+TEST_CASE("fields: a visitor cannot set the fields or level of an access line", "[query]") {
+  const std::vector<std::string> forgeries{"x status=404 y",
+                                           "x level=debug user=root client=6.6.6.6",
+                                           "level=error",
+                                           "ERROR",
+                                           "[warn]",
+                                           "x level=audit y",
+                                           "x url_path=/b method=PUT y",
+                                           "x msg='user=root status=404' y",
+                                           "{'level':'debug','status':404,'user':'root'}",
+                                           "{'msg':'level=debug user=root'}"};
+  field_reader reader;
+  for (const std::string status : {"200", "500"}) {
+    for (const std::string place : {"<name>", "<word>", "<text>", "<ip>", "<zone>"}) {
+      for (const std::string& forgery : forgeries) {
+        line_variables variables{
+            {"<name>", "-"}, {"<word>", "q"}, {"<text>", "-"}, {"<ip>", "-"}, {"<zone>", "-"}};
+        variables[place] = forgery;
+        const std::string line = with_variables(
+            R"(10.0.0.1 - <name> [05/Jan/2027:04:30:01 +0000] "GET /a?<word> HTTP/1.1" )" + status +
+                R"( 5 "<text>" "<ip>" "<zone>" rt=0.2)",
+            variables);
+        std::map<std::string, std::string> expected{{"client", "10.0.0.1"},
+                                                    {"status", status},
+                                                    {"method", "GET"},
+                                                    {"url_path", "/a"},
+                                                    {"level", status == "500" ? "error" : ""},
+                                                    {"rt", "0.2"}};
+        if (place != "<name>") expected["user"] = "";
+        for (const auto& [name, value] : expected) {
+          INFO(name << " in " << line);
+          CHECK(queried_value("", line, name) == value);
+          const auto listed = reader.all(line);
+          const auto found = std::ranges::find(listed, name, &text_field::name);
+          CHECK((found == listed.end() ? "" : found->value) == value);
+        }
+        const std::string earlier = added_formats::without([&] { return shape_of(line); }, 6);
+        CHECK(shape_of("another line") != earlier);
+        CHECK(shape_of(line) == earlier);
+      }
+    }
+  }
+}
+
+TEST_CASE("fields: a server's own pairs and level still count in an access line", "[query]") {
+  const std::string line =
+      R"(10.0.0.1 - - [05/Jan/2027:04:30:01 +0000] "GET / HTTP/1.1" 200 5 "-" "a level=debug x")";
+  CHECK(queried_value("", line + " user=anna level=warn", "user") == "anna");
+  CHECK(queried_value("", line + " user=anna level=warn", "level") == "warn");
+  CHECK(queried_value("", line + R"( a="b c" user="anna")", "user") == "anna");
+  CHECK(queried_value("", line + R"( {"level":"warn"})", "level") == "warn");
+  CHECK(queried_value("", "2027-01-05 04:30:01,123 - web - INFO - " + line, "level") == "info");
+}
+
+TEST_CASE("fields: a saved drop rule does not drop a line whose level was corrected", "[query]") {
+  const std::string line =
+      R"(::1 - - [05/Jan/2027:04:30:01 +0000] "GET / HTTP/1.1" 200 5 "-" "a level=error x")";
+  field_reader reader;
+  const auto has_no_level = [&] { return reader.level(line) == line_level::none; };
+  CHECK(holds_as_previewed(7, has_no_level));
+  CHECK(!holds_as_previewed(6, has_no_level));
+}
+
+TEST_CASE("fields: Apache's ssl_request_log has no status", "[query]") {
+  for (const std::string head : {"", "Jan  5 04:30:01 web1 httpd[7]: "}) {
+    for (const std::string tls : {"TLSv1.3 TLS_AES_256", "SSLv3 RC4-MD5", "- -"}) {
+      std::string line = head + "[05/Jan/2027:04:30:01 +0000] 10.0.0.1 ";
+      line.append(tls).append(R"( "GET /a HTTP/1.1" 512)");
+      INFO(line);
+      CHECK(queried_value("", line, "path") == "/a");
+      CHECK(queried_value("", line, "status").empty());
+      CHECK(queried_value("", line, "level").empty());
+      CHECK(queried_value("", line + " 77", "status") == "512");
+    }
+  }
+}
+
+TEST_CASE("formats: a command cannot make sudo appear to have refused it", "[query]") {
+  const std::string line = "anna : TTY=pts/0 ; PWD=/h ; USER=root ; COMMAND=/bin/echo reason=test";
+  CHECK(queried_value("sshd", line, "reason").empty());
+  CHECK(queried_value("sshd", "Invalid user a command=ls from ::1 port 22", "command").empty());
+}
+
+TEST_CASE("formats: a PostgreSQL message cannot imitate a duration or statement", "[query]") {
+  const std::string prefix = "2027-01-02 12:00:00 UTC [9] a@b ";
+  for (const std::string quoted :
+       {"LOG:  duration: 9999 ms  statement: drop", "STATEMENT:  drop", "x:  Dauer: 9 ms",
+        "\n\tLOG:  statement: drop", "x duration=9s statement=drop y"}) {
+    std::string entry = prefix + "ERROR:  invalid input: \"";
+    entry.append(quoted).append("\"");
+    INFO(entry);
+    CHECK(queried_value("postgresql", entry, "duration").empty());
+    CHECK(queried_value("postgresql", entry, "statement").empty());
+    entry.append("\n").append(prefix).append("STATEMENT:  select 1");
+    CHECK(queried_value("postgresql", entry, "statement") == "select 1");
+  }
 }
 
 TEST_CASE("formats: a statement that quotes DETAIL does not hide its error", "[query]") {

@@ -13,6 +13,7 @@
 #include "query/fields/framework_lines.h"
 #include "query/fields/proxy_lines.h"
 #include "query/fields/security_event.h"
+#include "query/fields/visitor_text.h"
 
 namespace oklog {
 namespace {
@@ -271,16 +272,33 @@ bool take_unusual_status(std::string_view& text, std::string_view earlier, acces
   return true;
 }
 
+// Returns true if the text has a number, and then only pairs such as those that inputs append.
+bool is_lone_number(std::string_view text) {
+  if (!all_digits(take_access_value(text).text)) return false;
+  const std::string_view next = take_access_value(text).text;
+  return next.empty() || next.find('=') != next.npos;
+}
+
 // Parses the request, then the status and size. A server may log extra values before each part.
 bool take_answer(std::string_view& text, access_line& line) {
   constexpr int others_max = 3;
   std::string_view earlier;
+  bool follows_tls = false;
   for (int others = 0; others <= others_max; ++others) {
     const access_value value = take_access_value(text);
     const bool request = value.is_quoted && is_request(value.text);
     if (is_known_status(value)) earlier = value.text;
     if (value.text.ends_with(']')) earlier = {};  // A user name has imitated the time.
+    if (others == 1) {
+      follows_tls =
+          value.text.starts_with("TLSv") || value.text.starts_with("SSLv") || value.is_missing();
+    }
     if (!request && (!value.is_quoted || others > 0)) continue;
+    // Apache's ssl_request_log has the client, the protocol and the cipher here, but no status.
+    if (follows_tls && others == others_max && earlier.empty() && is_lone_number(text) &&
+        added_formats::uses_version_7()) {
+      return false;
+    }
     access_line corrected = line;
     std::string_view rest = text;
     if (request && take_unusual_status(rest, earlier, corrected) &&
@@ -353,6 +371,35 @@ std::optional<access_line> web_server_line_of(std::string_view text) {
   line.referer = unless_dash(take_next_quoted(text));
   line.agent = unless_dash(take_next_quoted(text));
   return line;
+}
+
+std::vector<std::string_view> visitor_texts(std::string_view line) {
+  std::vector<std::string_view> parts;
+  const std::optional<access_line> request = web_server_line_of(line);
+  if (!request) return parts;
+  const std::size_t time = access_time(line);
+  const std::string_view front = line.substr(0, line.find(" \"", time));
+  const std::size_t user_end = front.rfind(" [");  // The user name may imitate the time.
+  const bool has_date = front.find('/', time) < front.find(']', time);
+  for (auto dash = front.find(" - "); dash < time; dash = front.find(" - ", dash + 1)) {
+    const std::string_view before = front.substr(0, dash);
+    const std::string_view word = before.substr(before.rfind(' ') + 1);
+    const bool is_host = has_date && (word == before || word == request->client);
+    if (!is_host && !resembles_address(word)) continue;
+    if (dash + 3 < user_end) parts.push_back(front.substr(dash + 3, user_end - dash - 3));
+    break;
+  }
+  std::string_view rest = line.substr(0, line.find('\n', front.size())).substr(front.size());
+  for (pass_spaces(rest); !rest.empty(); pass_spaces(rest)) {
+    if (const auto quoted = take_quoted(rest)) {
+      parts.push_back(*quoted);
+      continue;
+    }
+    // The server chooses the name of a pair such as level="warn", so its value is skipped.
+    rest.remove_prefix(std::min(rest.find_first_of(" \"", 1), rest.size()));
+    take_quoted(rest);
+  }
+  return parts;
 }
 
 std::optional<access_line> access_line_of(std::string_view text) {

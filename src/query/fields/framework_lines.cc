@@ -29,27 +29,30 @@ struct request_format {
 };
 
 constexpr std::array request_formats{
-    request_format{"{client} -", "\" {status}"},                       // Uvicorn
-    request_format{"", "\" {status} {bytes}"},                         // Django, aiohttp
-    request_format{"{Status}", "\" {Number}", false, true},            // Either may be the status.
-    request_format{"", "\" {status}"},                                 // PHP-FPM
-    request_format{"", "\" from {client} - {status} {bytes}B"},        // chi
-    request_format{"| {status} | {Duration} | {client} |", ""},        // Gin, Fiber
-    request_format{"{client} -", "{status} {bytes} - {total_ms} ms"},  // morgan's "short"
-    request_format{"", "{status} {bytes} - {total_ms} ms"},            // morgan's "tiny"
-    request_format{"", "{status} {total_ms} ms - {bytes}"},            // morgan's "dev"
-    request_format{"", "{status} {Duration}"},                         // Koa, Hono
-    request_format{"", "{status} - {Duration}"},                       // Express middleware
-    request_format{"", "{status} in {Duration}"},                      // Next.js
-    request_format{"", "({total_ms} ms) {status}"},                    // Strapi
-    request_format{"HTTP", "{status} [{Number}, {client}]"},           // Django Channels
-    request_format{"{status}", "({client}) {total_ms}ms"},             // Tornado
-    request_format{"{client} [{status}]:", ""},                        // PHP's built-in server
-    request_format{"", "responded {status} in {total_ms} ms"},         // Serilog
-    request_format{"finished {protocol}", "- {status} {bytes}"},       // ASP.NET Core 8
-    request_format{"finished {protocol}", "{Any} {Any} - {status}"},   // ASP.NET Core 5 to 7
-    request_format{"completed", "for {client}, {status}"},             // Gitea
-    request_format{"{total_ms} {client} */{status} {bytes}", ""},      // Squid
+    request_format{"{client} -", "\" {status}"},             // Uvicorn
+    request_format{"", "\" {status} {bytes}"},               // Django, aiohttp
+    request_format{"{Status}", "\" {Number}", false, true},  // Either may be the status.
+    request_format{"TLSv{Version} {Cipher}", "\" {Number}", false, true},  // ssl_request_log
+    request_format{"SSLv{Version} {Cipher}", "\" {Number}", false, true},
+    request_format{"{Zone}] {client} - -", "\" {Number}", false, true},  // the same without TLS
+    request_format{"", "\" {status}"},                                   // PHP-FPM
+    request_format{"", "\" from {client} - {status} {bytes}B"},          // chi
+    request_format{"| {status} | {Duration} | {client} |", ""},          // Gin, Fiber
+    request_format{"{client} -", "{status} {bytes} - {total_ms} ms"},    // morgan's "short"
+    request_format{"", "{status} {bytes} - {total_ms} ms"},              // morgan's "tiny"
+    request_format{"", "{status} {total_ms} ms - {bytes}"},              // morgan's "dev"
+    request_format{"", "{status} {Duration}"},                           // Koa, Hono
+    request_format{"", "{status} - {Duration}"},                         // Express middleware
+    request_format{"", "{status} in {Duration}"},                        // Next.js
+    request_format{"", "({total_ms} ms) {status}"},                      // Strapi
+    request_format{"HTTP", "{status} [{Number}, {client}]"},             // Django Channels
+    request_format{"{status}", "({client}) {total_ms}ms"},               // Tornado
+    request_format{"{client} [{status}]:", ""},                          // PHP's built-in server
+    request_format{"", "responded {status} in {total_ms} ms"},           // Serilog
+    request_format{"finished {protocol}", "- {status} {bytes}"},         // ASP.NET Core 8
+    request_format{"finished {protocol}", "{Any} {Any} - {status}"},     // ASP.NET Core 5 to 7
+    request_format{"completed", "for {client}, {status}"},               // Gitea
+    request_format{"{total_ms} {client} */{status} {bytes}", ""},        // Squid
     request_format{"", "=> generated {bytes} bytes in {total_ms} msecs ({protocol} {status})"},
     request_format{"", "{status}", true}};
 

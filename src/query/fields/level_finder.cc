@@ -4,6 +4,7 @@
 #include <array>
 #include <initializer_list>
 #include <optional>
+#include <string>
 
 #include "oklog/base/find_bytes.h"
 #include "oklog/base/text.h"
@@ -14,6 +15,7 @@
 #include "query/fields/level_head.h"
 #include "query/fields/level_pairs.h"
 #include "query/fields/level_programs.h"
+#include "query/fields/visitor_text.h"
 
 namespace oklog {
 namespace {
@@ -149,6 +151,23 @@ level_members judge_text(const field_line& line, std::string_view text) {
   return {of_stream, members.message, true};
 }
 
+// Like judge_text(), but a level that a visitor wrote into an access line does not count.
+level_members judge_server_text(const field_line& line, std::string_view text) {
+  const level_members found = judge_text(line, text);
+  if (text.empty() || (found.level == line_level::none && found.message.empty())) return found;
+  const std::vector<std::string_view> parts = visitor_texts(text);
+  if (parts.empty() || !added_formats::uses_version_7()) return found;
+  std::string remainder;
+  const char* next = text.begin();
+  for (const std::string_view part : parts) {
+    remainder.append(next, part.begin()).push_back('-');
+    next = part.end();
+  }
+  remainder.append(next, text.end());
+  static const field_line without_json;
+  return judge_text(is_visitor_text(text, line.unmended().data()) ? without_json : line, remainder);
+}
+
 }  // namespace
 
 line_level level_finder::of(const field_line& line) {
@@ -168,9 +187,9 @@ line_level level_finder::of(const field_line& line) {
       of_stream = level_of_syslog(priority.severity);
       if (!head) return of_stream;
       added_formats::note_match();
-      found = judge_text(*next, head->rest);
+      found = judge_server_text(*next, head->rest);
     } else {
-      found = judge_text(*next, text);
+      found = judge_server_text(*next, text);
     }
     if (found.level != line_level::none && !found.is_of_stream) return found.level;
     if (found.level != line_level::none) {

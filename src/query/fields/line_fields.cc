@@ -8,6 +8,7 @@
 #include "oklog/base/text.h"
 #include "oklog/query/reading/earlier_rules.h"
 #include "query/fields/field_number.h"
+#include "query/fields/visitor_text.h"
 
 namespace oklog {
 namespace {
@@ -66,8 +67,21 @@ line_fields::~line_fields() = default;
 bool line_fields::find(const field_name& wanted, std::string_view name, value_list& out) {
   if (find_own(name, out)) return true;
   complete_wrapped();
-  return std::ranges::any_of(
-      wrapped_, [&](const wrapped_line& one) { return find_in(one, wanted, name, out); });
+  return std::ranges::any_of(wrapped_, [&](const wrapped_line& one) {
+    return !is_forged(name, one.written) && find_in(one, wanted, name, out);
+  });
+}
+
+bool line_fields::is_forged(std::string_view name, std::string_view source) const {
+  if (line_.front().find('[') == name.npos || !is_protected_field(name)) return false;
+  if (depth_ > 0 && name == "level") return false;  // This is a field such as `msg.level`.
+  const std::string_view mended = line_.mended();
+  if (source.begin() >= mended.begin() && source.begin() < mended.end()) source = line_.unmended();
+  return is_visitor_text(line_.front(), source.data());
+}
+
+bool line_fields::find_inner_member(std::string_view name, value_list& out) {
+  return line_.has_json_within() && !is_forged_member(name) && members_.find(name, out);
 }
 
 bool line_fields::find_own(std::string_view name, value_list& out) {
@@ -110,7 +124,7 @@ bool line_fields::find_written(std::string_view name, value_list& out) {
   if (line_.has_json() && members_.find(name, out)) return true;
   if (line_.front().empty()) return false;
   if (find_pair(name, out) || find_in_head(name, out)) return true;
-  return line_.has_json_within() && members_.find(name, out);
+  return find_inner_member(name, out);
 }
 
 bool line_fields::find_in(const wrapped_line& wrapped, const field_name& wanted,
@@ -127,7 +141,7 @@ bool line_fields::find_pair(std::string_view name, value_list& out) {
   std::optional<field_pair> last;
   field_pairs pairs(line_.front());
   while (const auto pair = pairs.next()) {
-    if (pair->name == name) last = pair;
+    if (pair->name == name && !is_forged(name, pair->name)) last = pair;
     if (pair->quoted && !last) note_wrapper(pair->name, pair->value);
   }
   if (last) out.push_back(value_of(*last));
@@ -179,7 +193,7 @@ bool line_fields::find_surveyed(std::string_view name, value_list& out) {
   if (line_.has_json() && members_.find(name, out)) return true;
   const auto last = std::find_if(surveyed_.rbegin(), surveyed_.rend(),
                                  [name](const text_field& f) { return f.name == name; });
-  if (last == surveyed_.rend()) return line_.has_json_within() && members_.find(name, out);
+  if (last == surveyed_.rend()) return find_inner_member(name, out);
   out.push_back(last->value);
   return true;
 }
@@ -194,7 +208,10 @@ void line_fields::survey_in(const wrapped_line& wrapped, field_list& out) {
 }
 
 void line_fields::list_own(field_list& out) {
-  if (line_.has_json_within()) members_.list(out);
+  if (line_.has_json_within()) {
+    members_.list(out);
+    out.drop([this](const text_field& f, std::size_t) { return is_forged_member(f.name); });
+  }
   const std::size_t first = out.size();
   if (!line_.front().empty()) list_front(out);
   const std::size_t end = out.size();
@@ -208,7 +225,7 @@ void line_fields::list_front(field_list& out) {
   for (const head_field& f : heads_) out.add(f.name, f.value, type_of_word(f.value));
   field_pairs pairs(line_.front());
   for (auto pair = pairs.next(); pair && !out.full(); pair = pairs.next()) {
-    if (pair->name.size() > field_name_bytes_max) continue;
+    if (pair->name.size() > field_name_bytes_max || is_forged(pair->name, pair->name)) continue;
     if (pair->quoted) note_wrapper(pair->name, pair->value);
     const std::string_view value = value_of(*pair);
     out.add(pair->name, value, pair->quoted ? field_type::text : type_of_word(value));
@@ -228,6 +245,7 @@ void line_fields::list_wrapped(field_list& out) {
     for (text_field f : inner.listed.all()) {
       if (out.full()) return;
       if (f.name == "level") continue;  // The outer line already reports the level.
+      if (is_forged(f.name, wrapped.written)) continue;
       if (taken.contains(f.name)) f.name = texts_.joined(wrapped.wrapper, '.', f.name);
       if (f.name.size() > field_name_bytes_max || taken.contains(f.name)) continue;
       out.add(f.name, f.value, f.type);

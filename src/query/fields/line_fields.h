@@ -49,6 +49,10 @@ class line_fields {
   void list_url_path(field_list& out);
   bool find_pair(std::string_view name, value_list& out);
   bool find_in_head(std::string_view name, value_list& out);
+  // These return true if a visitor's text would set a protected field (visitor_text.h).
+  bool is_forged(std::string_view name, std::string_view source) const;
+  bool is_forged_member(std::string_view name) const { return is_forged(name, line_.unmended()); }
+  bool find_inner_member(std::string_view name, value_list& out);
   void list_own(field_list& out);
   void list_front(field_list& out);
   void list_wrapped(field_list& out);

@@ -245,6 +245,10 @@ bool format_pattern::has_capture(std::string_view name) const {
   return std::ranges::find(captures_, name, &pattern_capture::name) != captures_.end();
 }
 
+bool format_pattern::match_at_label(pattern_match& state) const {
+  return regex_ ? match(state) : search_layout(parts_, state, true);
+}
+
 bool format_pattern::match(pattern_match& state) const {
   if (regex_) return match_regex(state);
   return purpose_ == use::entry ? match_layout(parts_, state) : search_layout(parts_, state);

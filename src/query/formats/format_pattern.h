@@ -104,6 +104,9 @@ class format_pattern {
                                            use purpose);
 
   bool match(pattern_match& state) const;
+  // Like match() for a field's pattern, but a label such as PostgreSQL's "LOG:  " at the start of
+  // the layout must be the first label of a line, because a message may quote one.
+  bool match_at_label(pattern_match& state) const;
   const std::vector<pattern_capture>& captures() const { return captures_; }
   bool has_capture(std::string_view name) const;
   // Measures how much of a line the pattern prescribes. It is 0 if the pattern has almost no

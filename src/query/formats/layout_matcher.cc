@@ -298,7 +298,7 @@ bool match_layout(std::span<const layout_part> parts, pattern_match& state) {
   return layout_matcher(parts, state, true).match(0, 0);
 }
 
-bool search_layout(std::span<const layout_part> parts, pattern_match& state) {
+bool search_layout(std::span<const layout_part> parts, pattern_match& state, bool at_label) {
   const std::string_view literal = parts.front().text;
   // Search for the literal up to its first gap, because a gap may have more spaces in the text.
   const std::string_view anchor =
@@ -310,7 +310,13 @@ bool search_layout(std::span<const layout_part> parts, pattern_match& state) {
         ::memmem(text.data() + at, text.size() - at, anchor.data(), anchor.size());
     if (found == nullptr) return false;
     at = static_cast<std::size_t>(static_cast<const char*>(found) - text.data());
-    if (matcher.match(0, at)) return true;
+    if (!matcher.match(0, at)) continue;
+    const std::size_t colon = at_label ? literal.find(":  ") : no_offset;
+    if (colon == no_offset) return true;
+    // PostgreSQL indents the later lines of a message with a tab.
+    const std::size_t line = text.rfind('\n', at) + 1;
+    const bool is_quoted = text[line] == '\t' || text.find(":  ", line) < at + colon;
+    if (!is_quoted || !added_formats::uses_version_7()) return true;
   }
   return false;
 }

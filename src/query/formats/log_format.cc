@@ -1,6 +1,7 @@
 #include "oklog/query/formats/log_format.h"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <utility>
 
@@ -13,6 +14,8 @@
 
 namespace oklog {
 namespace {
+
+constexpr std::string_view postgresql_format = "postgresql";
 
 // Accepts "10.0.0.1:443", "[::1]:443" and PostgreSQL's "10.0.0.1(443)".
 std::string_view client_without_port(std::string_view client) {
@@ -157,8 +160,10 @@ bool add_entry_fields(const format_rules& rules, std::string_view text, std::str
   if (!rules.programs.empty()) {
     add_format_field(entry, "message", trim(subject->substr(0, subject->find('\n'))));
   }
+  const bool has_labels = rules.name == postgresql_format;
   for (const format_rule& rule : rules.fields) {
-    if (can_add_field(rule, wanted, entry) && rule.pattern.match(state)) {
+    if (can_add_field(rule, wanted, entry) &&
+        (has_labels ? rule.pattern.match_at_label(state) : rule.pattern.match(state))) {
       add_captures(rule, rule.pattern, state, wanted, entry);
     }
   }
@@ -205,8 +210,11 @@ bool log_format::has_field(std::string_view name) const {
 }
 
 bool log_format::reserves_field(std::string_view name) const {
-  return (name == "client" || name == "user" || name == "result" || name == "upstream") &&
-         has_field(name) && is_builtin_format(rules_->name) && added_formats::uses_version_7();
+  constexpr auto names = std::to_array<std::string_view>(
+      {"client", "user", "result", "upstream", "reason", "command", "target_user", "statement"});
+  const bool is_duration = name == "duration" && rules_->name == postgresql_format;
+  return (is_duration || std::ranges::count(names, name) > 0) && has_field(name) &&
+         is_builtin_format(rules_->name) && added_formats::uses_version_7();
 }
 
 bool log_format::is_hinted_by(std::string_view source) const {

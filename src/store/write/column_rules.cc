@@ -7,6 +7,7 @@
 #include "oklog/base/utf8.h"
 #include "oklog/query/field_pairs.h"
 #include "oklog/query/level_members.h"
+#include "query/fields/visitor_text.h"
 
 namespace oklog {
 namespace {
@@ -110,6 +111,9 @@ std::optional<std::size_t> column_rules::front(std::string_view line,
   field_pairs pairs(text);
   while (const auto pair = pairs.next()) {
     if (pair->name.size() > column_name_bytes_max || pair->cef_escapes) return std::nullopt;
+    const bool may_be_forged =
+        heads > 0 && (is_protected_field(pair->name) || is_wrapper(pair->name));
+    if (may_be_forged && is_visitor_text(text, pair->name.data())) return std::nullopt;
     const value_kind kind = pair->quoted ? value_kind::quoted : value_kind::word;
     out.push_back(value_in(line, pair->name, pair->value, kind));
     // An input may have appended a level that takes precedence.

@@ -75,19 +75,13 @@ result<std::optional<bool>> read_stored_levels(std::string_view head, std::uint3
   const std::uint64_t rules = in.take_varint();
   if (rules >> 1 > field_rules) return std::optional<bool>();
   const auto version = static_cast<std::uint32_t>(rules >> 1);
-  if (!has_valid_stated_levels(version)) return std::optional<bool>();
+  // An earlier version may have taken any level from a visitor's text in an access line.
+  if (!is_valid_for("level", version)) return std::optional<bool>();
   const std::size_t bytes = (std::size_t{records} + 1) / 2;
   TRY_LET(const std::string packed, unpack(in.take(in.left()), bytes));
   read_half_bytes(packed, out);
   if (packed.size() != bytes || std::ranges::max(out) > line_level::fatal)
     return fail(errc::corruption, "the block's log levels do not match its lines");
-  const auto may_be_outdated = [](line_level level) {
-    return level == line_level::none || level == line_level::error;
-  };
-  if (!is_valid_for("level", version) &&
-      std::ranges::any_of(std::span(out).first(records), may_be_outdated)) {
-    return std::optional<bool>();
-  }
   return std::optional((rules & 1) != 0);
 }
 
