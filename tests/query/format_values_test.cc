@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "oklog/base/text.h"
 #include "oklog/query/fields.h"
 #include "oklog/query/formats/format_recognizer.h"
 #include "oklog/query/formats/format_set.h"
@@ -275,11 +274,11 @@ std::string response_in(const std::string& middle) {
                            R"( "-" "curl")";
   CHECK(queried_value("", line, "path") == "/a");
   CHECK(queried_value("", line, "client") == "192.0.2.1");
-  std::vector<std::string> values;
-  for (const char* const name : {"status", "bytes", "level", "agent"}) {
-    values.push_back(queried_value("", line, name));
+  std::string values = queried_value("", line, "status");
+  for (const char* const name : {"bytes", "level", "agent"}) {
+    values.append("|").append(queried_value("", line, name));
   }
-  return join_with(values, "|");
+  return values;
 }
 
 TEST_CASE("formats: addresses, zones, languages and missing values cost a line no field",
@@ -345,6 +344,7 @@ TEST_CASE("fields: a visitor cannot set the fields or level of an access line", 
                                            "level=error",
                                            "ERROR",
                                            "[warn]",
+                                           "x [1] a b c d e level=debug client=6.6.6.6",
                                            "x level=audit y",
                                            "x url_path=/b method=PUT y",
                                            "x msg='user=root status=404' y",
@@ -389,13 +389,13 @@ TEST_CASE("fields: a server's own pairs and level still count in an access line"
   CHECK(queried_value("", line + " user=anna level=warn", "user") == "anna");
   CHECK(queried_value("", line + " user=anna level=warn", "level") == "warn");
   CHECK(queried_value("", line + R"( a="b c" user="anna")", "user") == "anna");
-  CHECK(queried_value("", line + R"( {"level":"warn"})", "level") == "warn");
+  CHECK(queried_value("", line + R"( {"user":"anna"})", "user") == "anna");
   CHECK(queried_value("", "2027-01-05 04:30:01,123 - web - INFO - " + line, "level") == "info");
 }
 
 TEST_CASE("fields: a saved drop rule does not drop a line whose level was corrected", "[query]") {
   const std::string line =
-      R"(::1 - - [05/Jan/2027:04:30:01 +0000] "GET / HTTP/1.1" 200 5 "-" "a level=error x")";
+      R"(10.0.0.1 - ERROR [05/Jan/2027:04:30:01 +0000] "GET / HTTP/1.1" 200 5 "-" "curl")";
   field_reader reader;
   const auto has_no_level = [&] { return reader.level(line) == line_level::none; };
   CHECK(holds_as_previewed(7, has_no_level));

@@ -328,6 +328,18 @@ std::string_view take_next_quoted(std::string_view& text) {
   return {};
 }
 
+// `time` is the offset of the space before the time.
+std::optional<access_line> access_line_at(std::string_view text, std::size_t time) {
+  const std::size_t end = text.substr(0, time + 40).find("] ", time);
+  access_line line;
+  if (end == text.npos || !take_client(text.substr(0, time), line)) return std::nullopt;
+  text.remove_prefix(end + 1);
+  if (!take_answer(text, line)) return std::nullopt;
+  line.referer = unless_dash(take_next_quoted(text));
+  line.agent = unless_dash(take_next_quoted(text));
+  return line;
+}
+
 constexpr std::array<std::pair<std::string_view, std::string_view access_line::*>, 9>
     access_members{{
         {"client", &access_line::client},
@@ -363,14 +375,17 @@ std::optional<syslog_head> syslog_head_of(std::string_view text) {
 
 std::optional<access_line> web_server_line_of(std::string_view text) {
   const std::size_t time = access_time(text);
-  const std::size_t end = time == text.npos ? time : text.substr(0, time + 40).find("] ", time);
-  access_line line;
-  if (end == text.npos || !take_client(text.substr(0, time), line)) return std::nullopt;
-  text.remove_prefix(end + 1);
-  if (!take_answer(text, line)) return std::nullopt;
-  line.referer = unless_dash(take_next_quoted(text));
-  line.agent = unless_dash(take_next_quoted(text));
-  return line;
+  if (time == text.npos) return std::nullopt;
+  if (auto line = access_line_at(text, time)) return line;
+  // The user name may have imitated the time, so try the last time before the request.
+  const std::size_t dash = text.substr(0, time).find(" - ");
+  if (dash == text.npos) return std::nullopt;
+  const std::string_view before = text.substr(0, dash);
+  if (!resembles_address(before.substr(before.rfind(' ') + 1))) return std::nullopt;
+  const std::size_t last = text.rfind(" [", text.find("] \"", time));
+  if (last <= time) return std::nullopt;
+  const std::optional<access_line> line = access_line_at(text, last);
+  return line && added_formats::uses_version_7() ? line : std::nullopt;
 }
 
 std::vector<std::string_view> visitor_texts(std::string_view line) {

@@ -5,6 +5,7 @@
 #include <initializer_list>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "oklog/base/find_bytes.h"
 #include "oklog/base/text.h"
@@ -151,12 +152,23 @@ level_members judge_text(const field_line& line, std::string_view text) {
   return {of_stream, members.message, true};
 }
 
+// Stores keep using the levels from version 6 for lines in which that version found no status.
+bool had_status(std::string_view text) {
+  field_texts texts;
+  std::vector<head_field> heads;
+  const auto has_status = [&] {
+    list_head_fields(text, texts, heads);
+    return std::ranges::count(heads, "status", &head_field::name) > 0;
+  };
+  return added_formats::without(has_status, 6);
+}
+
 // Like judge_text(), but a level that a visitor wrote into an access line does not count.
 level_members judge_server_text(const field_line& line, std::string_view text) {
   const level_members found = judge_text(line, text);
   if (text.empty() || (found.level == line_level::none && found.message.empty())) return found;
   const std::vector<std::string_view> parts = visitor_texts(text);
-  if (parts.empty() || !added_formats::uses_version_7()) return found;
+  if (parts.empty() || !had_status(text) || !added_formats::uses_version_7()) return found;
   std::string remainder;
   const char* next = text.begin();
   for (const std::string_view part : parts) {

@@ -42,6 +42,22 @@ std::size_t zone_name_size(std::string_view text) {
   return end >= 4 && end <= 6 && text[end - 1] == 'T' ? end : 0;
 }
 
+// Like timestamp_size(), but stops before a value that the date parser would take for a part of the
+// time. These are the German level "AM FEINSTEN" and an address after a zone, as in "-03:10.0.0.1".
+std::size_t layout_time_size(std::string_view text) {
+  const std::size_t size = timestamp_size(text);
+  const std::string_view next = text.substr(size, 2);
+  if (size > 0 && !next.starts_with('.') && next != " -" && next != " +") return size;
+  const std::string_view front = text.substr(0, 48);
+  std::size_t end = front.find(" AM FEINSTEN");
+  const std::size_t zone = std::min(front.find(" -"), front.find(" +"));
+  if (zone != no_offset && digit_run(front, zone + 2) == 2 && front.find(':', zone) == zone + 4) {
+    end = zone + 4;
+  }
+  const bool is_time = end != no_offset && timestamp_size(front.substr(0, end)) == end;
+  return is_time && added_formats::uses_version_7() ? end : size;
+}
+
 // Returns the length of a month's or weekday's name in any language, such as "janv." or "12月".
 std::size_t date_name_size(std::string_view text) {
   const std::size_t digits = digit_run(text, 0);
@@ -262,7 +278,7 @@ class layout_matcher {
     state_.time_example = example;
     if (state_.time_at != at) {
       state_.time_at = at;
-      state_.time_size = timestamp_size(rest);
+      state_.time_size = layout_time_size(rest);
     }
     const std::size_t size = state_.time_size;
     if (size == 0) return false;

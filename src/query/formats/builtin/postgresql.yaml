@@ -4,6 +4,7 @@ service: postgresql
 hints: [postgres, pgsql]
 entries:
   - '{time:2027-01-02} [{pid:number}] {_:@ |}{level}:  {message}'
+  - '{time:2027-01-02} [{pid:number}] {_:[user|[db}={_} {level}:  {message}'
   # If the user's name contains @, a pattern under `fields` splits it from the database.
   - '{time:2027-01-02} [{pid:number}{_:word} {_:word}@{_:word}@{_:word} {level}:  {message}'
   - '{time:2027-01-02} [{pid:number}] {user:word}@{database:word} {level}:  {message}'
@@ -53,7 +54,8 @@ fields:
   - ':  {_:00000: |}{_:Anweisung|sentencia|comando|instruction |istruzione|文|ოპერატორი|명령 구문|оператор|sats|语句|陳述式}: {statement:lines}'
   - ':  {_:00000: |}{_:Ausführen|ejecutar|executar|exécute|esecuzione di|実行|გაშვება|쿼리실행|выполнение|kör|виконувати|执行|執行} {_}: {statement:lines}'
   # A client chooses the names of its application and database, which may imitate other keys.
-  - ',client={_},client={_:word} {_:level}:  {client:|}'
+  - 'client={_},client={_:word} {_:level}:  {client:|}'
+  - 'host={_},client={_:word} {_:level}:  {client:|}'
   - 'user={_},user={_} {_:level}:  {user:|}'
   # The prefix ends at the first colon that two spaces follow. A statement cannot set these fields.
   - regex: '\A(?:[^:\n]|:[^ \n]|: [^ \n])*?(?::? \[?|[,\[])user=(?P<user>[^=:\n]*?),\w+='
@@ -61,7 +63,7 @@ fields:
   - regex: '\A(?:[^:\n]|:[^ \n]|: [^ \n])*?(?::? \[?|[,\[])db=(?P<database>\[[^\]\s]*\]|[^,\s\]]*)'
   - regex: '\A(?:[^:\n]|:[^ \n]|: [^ \n])*?(?::? \[?|[,\[])(?:client|host)=(?P<client>\[[^\]\s]*\]|[^,\s\]]*)'
   - regex: '\A\S+ \S+ (?:\S+ (?:\[[\d-]+\]:? )*|\S+\(\d+\):)(?P<user>[^\s=:]+)@(?P<database>[^@\s:]+)[ :]'
-  - regex: '\A(?:[^:\n]|:[^ \n]|: [^ \n])*:  (?:\w{5}: )?\w+ authentication failed for user "(?P<user>.*)"'
+  - regex: '\A(?:[^:\n]|:[^ \n]|: [^ \n])*:  (?:\w{5}: )?\w+ authentication failed for user "(?P<user>.*)"\r?(?:\n|\z)'
   - regex: '\A(?:[^:\n]|:[^ \n]|: [^ \n])*:  (?:\w{5}: )?(?:(?:replication )?connection authorized:|disconnection: session time: \S+) user=(?P<user>.*?)(?: database=| application_name=| SSL|\s*$)'
   - regex: '\A(?:[^:\n]|:[^ \n]|: [^ \n])*:  (?:\w{5}: )?(?:connection received: host=|no pg_hba.conf entry for host ")(?P<client>[^"\s]*)(?:", user "(?P<user>[^"]*)", database "(?P<database>[^"]*)"[^"\n]*$)?'
 # These words are from PostgreSQL's own message catalogues.
