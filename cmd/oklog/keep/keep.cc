@@ -10,6 +10,7 @@
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/api/call.h"
+#include "oklog/base/json.h"
 #include "oklog/env/real.h"
 #include "oklog/query/terminal.h"
 
@@ -62,15 +63,28 @@ env::awaitable<result<api::keep_list>> ask_keep_list(env::environment env, std::
   co_return api::parse_keep_list(body);
 }
 
+// Explains why the node's list does not have the topic.
+env::awaitable<std::string> explain_unlisted_topic(env::environment env, std::string base,
+                                                   std::string topic) {
+  http::client_request request;
+  request.url = base + "/-/login";
+  const auto body = co_await ask_about_keeping(env, std::move(request));
+  const json client = json::parse(body ? *body : "", nullptr, false);
+  const json permitted = client.is_object() ? client.value("topics", json()) : json();
+  const bool is_forbidden =
+      permitted.is_array() && std::count(permitted.begin(), permitted.end(), topic) == 0;
+  if (is_forbidden) co_return "your permissions do not include the topic " + topic;
+  co_return "the topic " + topic + " has no stored lines and no retention rule";
+}
+
 env::awaitable<int> list_kept(env::environment env, std::string base, keep_options o) {
-  auto list = co_await ask_keep_list(env, std::move(base));
+  auto list = co_await ask_keep_list(env, base);
   if (!list) co_return say_keep_failure(list.error());
   if (!o.topics.empty()) {
     std::erase_if(list->topics, [&o](const auto& t) { return t.topic != o.topics.front(); });
     if (list->topics.empty()) {
-      co_return say("keep",
-                    "the topic " + o.topics.front() + " has no stored lines and no retention rule",
-                    exit_failed);
+      const std::string reason = co_await explain_unlisted_topic(env, base, o.topics.front());
+      co_return say("keep", reason, exit_failed);
     }
   }
   (void)write_out(o.json ? to_json(*list) : keep_list_screen(*list));

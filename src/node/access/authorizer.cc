@@ -329,9 +329,11 @@ void authorizer::finish(const http::request& r, const http::route& to,
       !admitted && to.path == "/-/login" && (!only_gets || r.header("Authorization"));
   const bool is_audited =
       to.needs == scope::admin || to.needs == scope::alert || to.needs == scope::save;
-  if (!failed_sign_in && !(is_audited && (admitted || !only_gets))) return;
+  // Many commands read before they change something, so a refusal may end them at the read.
+  const bool refused_read = admitted && to.needs == scope::read && outcome.status == 403;
+  if (!failed_sign_in && !refused_read && !(is_audited && (admitted || !only_gets))) return;
   audit_event event{.did = std::string(failed_sign_in ? "sign-in" : access::name(to.needs)),
-                    .what = failed_sign_in ? r.path : r.target,
+                    .what = failed_sign_in || refused_read ? r.path : r.target,
                     .who = r.who->name,
                     .by = std::string(access::name(r.who->by)),
                     .from = ip_of(r),

@@ -21,11 +21,20 @@ env::awaitable<result<>> say(http::responder& out, std::string text) {
   return out.send_json(200, std::move(text), http::json_headers::utf8_no_store);
 }
 
+void audit_session(authorizer& auth, const http::request& r, const char* kind,
+                   const std::string& user, access::auth_method proof) {
+  audit_event event{kind, r.path, user, std::string(access::name(proof)), auth.ip_of(r), {}};
+  event.method = http::name(r.method);
+  event.status = 200;
+  auth.audit().note(event);
+}
+
 env::awaitable<result<>> log_in(authorizer& auth, const http::request& r, http::responder& out) {
   // Clients that are admitted by address or by the `open` line do not need a session.
   // A cookie is never exchanged for another one, which would survive signing out.
   if (auth.guards() && r.who->by_token() && !has_renewable_session(r)) {
     set_cookies(out, auth.pages().begin(r, *r.who, auth.came_by_tls(r)));
+    audit_session(auth, r, "sign-in", r.who->name, r.who->by);
   }
   return say(out, describe(r, auth.guards()));
 }
@@ -37,6 +46,7 @@ env::awaitable<result<>> tell(authorizer& auth, const http::request& r, http::re
 env::awaitable<result<>> log_out(authorizer& auth, const http::request& r, http::responder& out) {
   if (const auto session = auth.pages().session_in(r)) {
     const session_identity identity{session->name, session->id, session->began};
+    audit_session(auth, r, "sign-out", session->name, access::auth_method::page);
     co_await auth.sign_outs().end(r, identity);
   }
   set_cookies(out, auth.pages().remove(r, auth.came_by_tls(r)));

@@ -370,7 +370,7 @@ result<> document_keeper::may_reach_machine(const http::request& by, const docum
     return fail(errc::invalid,
                 "this configuration refers to files or programs on the nodes, so you must use a "
                 "token from an access file (docs/access.md) or send the request from the node's "
-                "own machine (localhost)");
+                "own machine (localhost), without a proxy");
   }
   const auto root =
       std::ranges::find_if(members_.all(), cluster::runs_as_root, &cluster::member::data);

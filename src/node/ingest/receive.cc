@@ -75,7 +75,7 @@ constexpr std::string_view not_for_requests =
     "Content-Length: 77\r\n"
     "Content-Type: text/plain; charset=utf-8\r\n"
     "\r\n"
-    "this port accepts only log lines; send HTTP requests to the -api port (7650)\n";
+    "this port accepts only log lines; send HTTP requests to the -api port (default 7650)\n";
 
 struct read_turn {
   bool ended = false;   // nothing more will come

@@ -61,6 +61,13 @@ class ForbiddenTopics(GuardedCase):
         for who, flags in (("ann", ()), ("ann", ("-topic", "shop")), ("ann", ("-search", "topic!=pay")), ("ops", ("-topic", "pay"))):
             self.assertEqual(self.run_as(who, "query", "failed", *flags).stderr, b"")
 
+    def test_keep_does_not_claim_that_a_forbidden_topic_is_empty(self) -> None:
+        for who, topic, message in (("ann", "pay", "your permissions do not include the topic pay"),
+                                    ("ann", "absent", "your permissions do not include the topic absent"),
+                                    ("ops", "absent", "the topic absent has no stored lines and no retention rule")):
+            done = self.run_as(who, "keep", topic)
+            self.assertEqual((done.returncode, done.stderr.decode()), (1, f"oklog keep: {message}\n"))
+
     def test_a_stream_warns_at_once(self) -> None:
         stream = self.popen("stream", "-topic", "pay", "-store", self.n.api, stderr=subprocess.PIPE,
                             env=oklog.environment({"OKLOG_TOKEN": self.tokens["ann"]}))
@@ -79,20 +86,22 @@ class ForbiddenTopics(GuardedCase):
 
 class AuditLog(GuardedCase):
     def entries_until(self, last: str) -> list[Any]:
-        """Waits for the entry whose path contains `last`, and returns all entries except reads."""
+        """Waits for the entry whose path contains `last`, and returns all entries except permitted reads."""
         def read() -> Any:
             lines = self.run_as("ops", "query", "-topic", "oklog-audit").stdout.decode().splitlines()
-            entries = [entry for entry in map(json.loads, lines) if entry["did"] != "read"]
+            entries = [entry for entry in map(json.loads, lines) if entry["did"] != "read" or "status" in entry]
             return any(last in entry["what"] for entry in entries) and entries
         return list(oklog.until(read, "the audit entry for " + last))
 
     def test_changes_and_refused_sign_ins_of_known_clients_have_their_outcomes(self) -> None:
         cookie = {"Cookie": self.n.request("POST", "/-/login", self.bearer("ann"))[1]["Set-Cookie"].split(";")[0]}
-        expected = []
+        expected = [("sign-in", "/-/login", "ann", "POST", 200)]
         for who, headers, kind, method, target, status in (
                 ("ann", self.bearer("ann"), "admin", "PUT", "/-/keep?topic=web&disk=1h", 403),
                 ("ann", cookie, "admin", "DELETE", "/-/keep?topic=web", 401),
                 ("ann", cookie | {"Origin": "http://" + self.n.api}, "admin", "POST", "/-/erase", 403),
+                ("ann", self.bearer("ann"), "read", "GET", "/documents/transfer/tea", 403),
+                ("ann", cookie, "sign-out", "POST", "/-/logout", 200),
                 ("agents", self.bearer("agents"), "save", "DELETE", "/documents/search/tea", 403),
                 ("former", self.bearer("former"), "admin", "POST", "/-/drain", 401),
                 ("former", self.bearer("former"), "sign-in", "POST", "/-/login", 401),
