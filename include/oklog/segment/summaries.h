@@ -123,7 +123,7 @@ class file_summaries {
   // Never returns null.
   result<summary_page_ptr> find(std::string_view name) const;
   // Returns the page of `level`, in which a block is unknown if a request's status may decide a
-  // level. This is so if a record has no level, or if the block has both errors and a `status`.
+  // level. This is so if a record has no level, or if any record in the block has a `status`.
   result<summary_page_ptr> find_stated_levels() const;
   result<loaded_summaries> load() const;
 
