@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cinttypes>
 #include <cstdio>
+#include <iomanip>
 #include <sstream>
 
 namespace oklog::simulate {
@@ -157,6 +158,7 @@ void totals::add(const totals& other) {
   for (const auto& [label, counter] : output_counters)
     sum.outputs.*counter += other.sum.outputs.*counter;
   for (const auto& [what, times] : other.sum.faults) sum.faults[what] += times;
+  for (const auto& [label, count] : other.sum.tallies) sum.tallies[label] += count;
 }
 
 std::string totals::line() const {
@@ -174,6 +176,8 @@ std::string totals::line() const {
     const auto at = sum.faults.find(f);
     out << ' ' << (at == sum.faults.end() ? 0 : at->second);
   }
+  out << ' ' << sum.tallies.size();
+  for (const auto& [label, count] : sum.tallies) out << ' ' << std::quoted(label) << ' ' << count;
   return out.str();
 }
 
@@ -198,6 +202,9 @@ bool totals::read(const std::string& line) {
     in >> times;
     if (times > 0) sum.faults[f] = times;
   }
+  std::size_t labels = 0;
+  in >> labels;
+  for (std::string label; labels > 0 && in >> std::quoted(label); --labels) in >> sum.tallies[label];
   return !in.fail();
 }
 
@@ -248,6 +255,9 @@ void totals::print(double real) const {
   print_figures(demanding_counters, s.demanding, false);
   print_figures(alerting_counters, s.alerting, false);
   print_figures(output_counters, s.outputs, false);
+  for (const auto& [label, count] : s.tallies) {
+    std::printf("  %s: %" PRIu64 "\n", label.c_str(), count);
+  }
   std::printf("  answers: %" PRIu64 " full, %" PRIu64 " degraded, %" PRIu64 " partial, %" PRIu64
               " none; streams %" PRIu64 "\n  disk errors that were reported: %" PRIu64
               "\n  faults:",

@@ -20,7 +20,9 @@
 #include "testing/history/quiet.h"
 #include "testing/history/readers.h"
 #include "testing/history/refusals.h"
+#include "testing/history/rules_oracle.h"
 #include "testing/history/status_judge.h"
+#include "testing/history/status_oracle.h"
 #include "testing/history/transfers.h"
 #include "testing/history/trouble.h"
 
@@ -89,6 +91,8 @@ class history {
         alerting_(world_.loop()) {
     world_.print_logs(print_logs);
     if (p.alerts) team_.emplace(world_, nodes_, late_, p, book_, tell());
+    if (p.combined) status_oracle_.emplace(parts());
+    if (p.changes_rules) rules_oracle_.emplace(parts());
     trouble_.on_declared_down = [this] {
       ++out_.demanding.brief_splits;
       reading_.spawn(readers_.query_in_burst());
@@ -119,6 +123,8 @@ class history {
     if (well()) go_wrong();
     if (well()) calm_down();
     if (well() && team_) check_alerts();
+    if (well() && rules_oracle_) run_to_end(rules_oracle_->settle(), "checking the rules");
+    if (well() && status_oracle_) run_to_end(status_oracle_->settle(), "checking the status");
     if (well() && plan_.keeps) let_days_pass();
     if (well() && plan_.erases && !plan_.keeps && !plan_.closed) check_nothing_moves();
     if (well()) live_on();
@@ -137,6 +143,10 @@ class history {
   }
   std::function<void(std::string)> tell() {
     return [this](std::string what) { wrong(std::move(what)); };
+  }
+  participants parts() {
+    return {world_,    plan_,     nodes_,     book_,  agents_,  disks_,       objects_,
+            erasures_, operator_, questions_, quiet_, trouble_, out_.tallies, tell()};
   }
   // Ends early where something is found to be wrong.
   bool run_until(const std::function<bool()>& done, duration limit) {
@@ -211,6 +221,8 @@ class history {
   transfers transfers_;
   dropping_admin drops_;
   std::optional<on_call_team> team_;
+  std::optional<status_oracle> status_oracle_;
+  std::optional<rules_oracle> rules_oracle_;
   env::task_group senders_;
   env::task_group people_;
   env::task_group curious_;  // those who only ask, where they have to stop early
@@ -312,6 +324,8 @@ void history::go_wrong() {
   asking.spawn(claims_.ask_for_ever());
   people_.spawn(trouble_.run());
   people_.spawn(status_.look_for_ever(look_every));
+  if (status_oracle_) people_.spawn(status_oracle_->run());
+  if (rules_oracle_) people_.spawn(rules_oracle_->run());
   people_.spawn(transfers_.serve());
   people_.spawn(transfers_.write_documents());
   people_.spawn(transfers_.look_for_ever(look_every));
@@ -406,6 +420,8 @@ void history::calm_down() {
   transfers_.heal();
   if (team_) team_->heal();
   drops_.heal();
+  if (status_oracle_) status_oracle_->heal();
+  if (rules_oracle_) rules_oracle_->heal();
   if (plan_.closed) curious_.stop();
   agents_.heal();
   if (plan_.managed) obey_all();

@@ -125,6 +125,7 @@ struct outcome {
   alerting_figures alerting;
   output_figures outputs;
   std::map<fault, std::uint64_t> faults;
+  std::map<std::string, std::uint64_t> tallies;  // Keyed by the label that the summary prints.
 };
 
 // `print_logs`: what the nodes log, with virtual time, to stderr.

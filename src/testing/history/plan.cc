@@ -549,6 +549,7 @@ plan draw_plan(const plan_options& o) {
   plan p;
   p.seed = o.seed;
   p.faults = o.faults;
+  p.combined = p.runs_remedies = p.changes_rules = p.seed >= 11'000'000;
   p.services = p.seed >= first_services;
   p.erases = p.services ? p.seed % 2 == 0 : p.seed >= first_erasing;
   p.keeps = p.seed >= first_erasing ? p.seed % 5 == 0 : p.seed >= first_keeping;

@@ -55,6 +55,10 @@ struct plan {
   // If true, clients also pause while they read, and keep streams open throughout the faults.
   bool demanding = false;
   bool grows = false;  // If true, the first node runs alone with a bucket before the others join.
+  // If true, the seed has chosen a random subset of the features, and the status has an oracle.
+  bool combined = false;
+  bool runs_remedies = false;  // If true, an operator runs commands that the status suggests.
+  bool changes_rules = false;  // If true, the cluster's rules are changed, damaged and restored.
   // Load
   unsigned senders = 4;
   unsigned records_per_second = 20;
