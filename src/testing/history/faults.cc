@@ -54,7 +54,9 @@ std::string_view name(fault f) {
                                                "restore",
                                                "site-cut",
                                                "site-wipe",
-                                               "brief-split"};
+                                               "brief-split",
+                                               "state-file",
+                                               "backup"};
   static_assert(std::size(names) == std::size(all_faults));
   return names[static_cast<std::size_t>(f)];
 }

@@ -67,6 +67,9 @@ enum class fault {
   site_wipe,  // all its machines come back with empty disks
   // Only in histories with demanding clients:
   brief_split,  // A node is cut off until just after it is declared down.
+  // Only in histories whose rules are checked:
+  state_file,  // A small state file is damaged, and its node restarts.
+  backup,      // `oklog backup` runs, and the backup is restored as a separate cluster.
 };
 inline bool is_of_keeping(fault f) {
   return f >= fault::leap && f <= fault::bucket_lags;
@@ -120,7 +123,9 @@ inline constexpr fault all_faults[] = {fault::loss,
                                        fault::restore,
                                        fault::site_cut,
                                        fault::site_wipe,
-                                       fault::brief_split};
+                                       fault::brief_split,
+                                       fault::state_file,
+                                       fault::backup};
 
 std::string_view name(fault f);
 std::optional<fault> parse_fault(std::string_view name);

@@ -145,8 +145,8 @@ class history {
     return [this](std::string what) { wrong(std::move(what)); };
   }
   participants parts() {
-    return {world_,    plan_,     nodes_,     book_,  agents_,  disks_,       objects_,
-            erasures_, operator_, questions_, quiet_, trouble_, out_.tallies, tell()};
+    return {world_,    plan_,      nodes_, book_,    agents_,      disks_, objects_, erasures_,
+            operator_, questions_, quiet_, trouble_, out_.tallies, tell(), times_};
   }
   // Ends early where something is found to be wrong.
   bool run_until(const std::function<bool()>& done, duration limit) {

@@ -18,6 +18,7 @@ class bucket_judge;
 class disk_judge;
 class erasure_judge;
 class fleet;
+class keep_times;
 class keeping_operator;
 class ledger;
 class questions;
@@ -40,6 +41,7 @@ struct participants {
   trouble& faults;
   std::map<std::string, std::uint64_t>& tallies;  // See outcome::tallies.
   std::function<void(std::string)> fail;          // Ends the history with this message.
+  keep_times& retention_periods;
 };
 
 }  // namespace oklog::history

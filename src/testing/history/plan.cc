@@ -464,6 +464,25 @@ void add_alert_faults(plan& p) {
   }
 }
 
+// Half of the nodes with a damaged file restart while they are cut off, so that their peers cannot
+// replace the file at once.
+void add_rule_faults(plan& p) {
+  if (!p.changes_rules) return;
+  prng random = prng_for(p.seed, 40);
+  for (std::uint64_t n = random.below(5); n > 0; --n) {
+    const duration at = between(random, p.trouble / 8, p.trouble);
+    const std::uint64_t node = random.below(p.roles.size());
+    const duration down = between(random, 100ms, 5s);
+    add_event(p, {fault::state_file, at, down, node, random.next(), random.next()});
+    if (random.chance(1, 2)) continue;
+    add_event(p, {fault::partition, at, down + 12s, 0, 0, 1ULL << 60 | 1ULL << node});
+  }
+  for (std::uint64_t n = random.below(4); n > 0; --n) {
+    const duration at = between(random, p.trouble / 8, p.trouble);
+    add_event(p, {fault::backup, at, 0s, random.next(), random.next(), random.next()});
+  }
+}
+
 void draw_events(plan& p) {
   for (const habit& h : habits) {
     if ((is_of_keeping(h.what) && !p.keeps) || (h.what >= fault::bucket_away && !p.bucket))
@@ -592,6 +611,7 @@ plan draw_plan(const plan_options& o) {
   draw_erasing(p);
   add_demanding_faults(p);
   add_alert_faults(p);
+  add_rule_faults(p);
   draw_events(p);
   std::vector<fault_event> kept;
   for (std::size_t i = 0; i < p.events.size(); ++i) {

@@ -26,6 +26,8 @@ class trouble {
   const std::map<fault, std::uint64_t>& happened() const { return happened_; }
   // Ids of stores and ingesters whose disks are lost, as members go by.
   std::vector<std::string> lost_members() const;
+  // Call this before a node loses its disk or its IDs, so that the operator removes those IDs.
+  void note_loss(std::size_t i);
   // Whose stores were ever told to drain.
   const std::set<std::size_t>& drained() const { return drained_; }
 
@@ -60,7 +62,6 @@ class trouble {
   env::awaitable<void> clog_slowly(fault_event e);
   void set_weather(std::uint64_t loss, std::uint64_t duplication, std::uint64_t reordering);
   std::string some_host(std::uint64_t which) const;
-  void note_loss(std::size_t i);
 
   sim::world& world_;
   fleet& nodes_;
