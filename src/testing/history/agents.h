@@ -44,6 +44,8 @@ class agents {
   // Starts the agents. The programs write log lines until stop_writing() is called.
   void start();
   void stop_writing() { writing_ = false; }
+  // Makes the program on machine `i` write a few more lines, even after stop_writing().
+  void write_lines(std::size_t i, prng& random) { write_some(machines_[i], random); }
   // Kills agent `i` or cuts its machine's power. The agent is restarted after `lasts`.
   void die(std::size_t i, bool power_lost, duration lasts);
   // Freezes agent `i` for the duration `lasts`.

@@ -35,6 +35,9 @@ class quiet {
   // From now on nothing may be overdue: uploads, day lists, deletions.
   void expect_all_due() { all_due_ = true; }
   void note_new_cluster() { drains_.reset(); }
+  void note_drain_cancelled() { drains_.reset(); }
+  bool has_drained_store() const { return drains_.has_value(); }
+  bool is_bucket_away() const { return bucket_away_; }
 
   bool acquainted() const { return acquainted_; }
   bool reached() const { return reached_; }

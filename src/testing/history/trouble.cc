@@ -382,6 +382,17 @@ void trouble::forget(const fault_event& e) {
     return;
   }
   lost_machine& m = *missed[e.other % missed.size()];
+  accept_loss(m);
+  tasks_.spawn(say_forget(m.ids, to));
+}
+
+void trouble::accept_loss_of(const std::string& id) {
+  for (lost_machine& m : lost_) {
+    if (std::ranges::count(m.ids, id) > 0) accept_loss(m);
+  }
+}
+
+void trouble::accept_loss(lost_machine& m) {
   m.forgotten = true;
   std::set<std::uint64_t> lines = m.lines;
   for (const lost_machine& other : lost_) {
@@ -389,7 +400,6 @@ void trouble::forget(const fault_event& e) {
     std::erase_if(lines, [&other](std::uint64_t n) { return other.lines.contains(n); });
   }
   disks_.accept_loss(lines);
-  tasks_.spawn(say_forget(m.ids, to));
 }
 
 env::awaitable<void> trouble::say_forget(std::vector<std::string> ids, std::size_t to) {

@@ -18,6 +18,8 @@ class trouble {
 
   // The events of the plan, each at its moment.
   env::awaitable<void> run();
+  // Starts one fault. After heal(), the caller must undo it.
+  void begin(const fault_event& e);
   // Everything is well again, and everybody is told to run who is not gone.
   void heal();
   // No more events, and nothing of them is undone.
@@ -28,6 +30,8 @@ class trouble {
   std::vector<std::string> lost_members() const;
   // Call this before a node loses its disk or its IDs, so that the operator removes those IDs.
   void note_loss(std::size_t i);
+  // Call this before an operator accepts the loss of the store or ingester with this ID.
+  void accept_loss_of(const std::string& id);
   // Whose stores were ever told to drain.
   const std::set<std::size_t>& drained() const { return drained_; }
 
@@ -35,7 +39,6 @@ class trouble {
   std::function<void()> on_declared_down;
 
  private:
-  void begin(const fault_event& e);
   void make_cut(const fault_event& e);
   void cut_off(const std::set<std::string>& inside, duration lasts);
   env::awaitable<void> split_briefly(std::size_t i, fault_event e);
@@ -79,6 +82,7 @@ class trouble {
     unsigned starts = 0;  // by then
     bool forgotten = false;
   };
+  void accept_loss(lost_machine& m);
   std::vector<lost_machine> lost_;
   std::set<std::size_t> drained_;
   std::set<std::size_t> failing_;  // machines whose disks had errors
