@@ -16,6 +16,7 @@
 
 #include "cmd/simulate/totals.h"
 #include "testing/history/history.h"
+#include "testing/history/reduction.h"
 
 namespace oklog::simulate {
 
@@ -42,6 +43,9 @@ double passed(real_clock::time_point since) {
 
 std::string command(const cluster_options& o, const history::plan_options& of) {
   std::string c = "simulate cluster --seed " + std::to_string(of.seed);
+  if (of.seed >= history::first_combined_seed) {
+    c += " --features " + history::feature_names(chosen_features(of));
+  }
   std::string left_out;
   for (const history::fault f : history::all_faults) {
     if (of.faults.contains(f)) continue;
@@ -66,23 +70,8 @@ void print_failure(const cluster_options& o, const history::plan_options& of, co
   std::fflush(stdout);
 }
 
-bool fails(const history::plan_options& of) {
-  return !run_history(draw_plan(of)).failure.empty();
-}
-
-// Leaves out kinds and then single events as long as it still fails, in whatever way.
-history::plan_options reduced(history::plan_options of) {
-  for (const history::fault f : history::all_faults) {
-    history::plan_options less = of;
-    less.faults.erase(f);
-    if (of.faults.contains(f) && fails(less)) of = less;
-  }
-  for (const history::fault_event& e : draw_plan(of).events) {
-    history::plan_options less = of;
-    less.without.push_back(e.number);
-    if (fails(less)) of = less;
-  }
-  return of;
+bool fails(const history::plan& p) {
+  return !run_history(p).failure.empty();
 }
 
 outcome run_one(const cluster_options& o, const history::plan_options& of) {
@@ -116,7 +105,7 @@ totals run_share(const cluster_options& o, unsigned worker) {
     const outcome out = run_one(o, of);
     share.add(out);
     if (!out.failure.empty() && o.reduce) {
-      const history::plan_options less = reduced(of);
+      const history::plan_options less = history::reduce(of, fails);
       std::printf("  reduced: %s\n", command(o, less).c_str());
     }
     if (o.quiet || worker != 0 || passed(told) < 5) continue;

@@ -4,6 +4,7 @@
 //   simulate gossip --nodes 100 --seed 7 --scenario crash
 //   simulate cluster --seed 1 --count 100
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <functional>
@@ -41,6 +42,17 @@ void add_flags(CLI::App& app, gossip_flags& f) {
   app.add_flag("--timing", f.timing, "Print the elapsed real time to stderr");
 }
 
+void add_feature_flag(CLI::App& app, const std::string& flag, const std::string& help,
+                      const std::function<void(history::feature_set)>& take) {
+  const auto read = [flag, take](const std::string& names) {
+    const auto features = history::parse_features(names);
+    const std::string known = history::feature_names(history::every_feature());
+    if (!features) throw CLI::ValidationError(flag, "expected none, or some of " + known);
+    take(*features);
+  };
+  app.add_option_function<std::string>(flag, read, help);
+}
+
 void add_flags(CLI::App& app, simulate::cluster_options& o, std::vector<std::string>& without,
                std::uint64_t& seconds) {
   app.add_option("--seed", o.of.seed, "Random seed; the same seed always produces the same run");
@@ -49,6 +61,12 @@ void add_flags(CLI::App& app, simulate::cluster_options& o, std::vector<std::str
   app.add_option("--without", without,
                  "Fault types to disable, separated by commas: " + history::fault_names())
       ->delimiter(',');
+  add_feature_flag(app, "--features",
+                   "Use exactly these features and shrunk limits, separated by commas: " +
+                       history::feature_names(history::every_feature()),
+                   [&o](history::feature_set chosen) { o.of.features = std::move(chosen); });
+  add_feature_flag(app, "--without-features", "Features and shrunk limits to disable",
+                   [&o](history::feature_set named) { o.of.without_features = std::move(named); });
   app.add_option("--seeds", o.seeds, "Run exactly these seeds instead of using --seed and --count")
       ->delimiter(',');
   app.add_option("--jobs", o.jobs, "Number of worker processes")->check(CLI::Range(1, 64));
@@ -67,7 +85,7 @@ void add_flags(CLI::App& app, simulate::cluster_options& o, std::vector<std::str
   app.add_flag("--twice", o.twice,
                "Run each simulation twice and check that both runs are identical");
   app.add_flag("--reduce", o.reduce,
-               "Minimize a failing simulation by removing faults that the failure does not need");
+               "Minimize a failing simulation by removing unneeded features and faults");
   app.add_flag("--no-progress", o.quiet, "Print only the summary");
 }
 
@@ -90,6 +108,13 @@ int run_histories(simulate::cluster_options& o, const std::vector<std::string>& 
   history::fault_set& faults = o.of.faults;
   const auto leave_out = [&faults](history::fault f) { faults.erase(f); };
   if (!read_faults("--without", without, leave_out)) return 2;
+  const std::uint64_t lowest_seed = o.seeds.empty() ? o.of.seed : std::ranges::min(o.seeds);
+  const bool selects_features = o.of.features || !o.of.without_features.empty();
+  if (selects_features && lowest_seed < history::first_combined_seed) {
+    std::fprintf(stderr, "simulate: features can be selected only for seeds from %s on\n",
+                 std::to_string(history::first_combined_seed).c_str());
+    return 2;
+  }
   o.of.trouble = std::chrono::seconds(seconds);
   return simulate::run_cluster(o);
 }

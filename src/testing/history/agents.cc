@@ -42,6 +42,16 @@ void append(sim::disk& d, const std::string& path, const std::string& bytes) {
   must((*file)->sync());
 }
 
+// Adds an entry whose field `user` can be found only if the agent has recognised its format. Some
+// entries have two lines, which the agent must join. The colon shows the checker that the entry
+// continues (answers.h).
+std::uint64_t add_postgresql_entry(ledger& book, const std::string& topic, const std::string& words,
+                                   prng& random) {
+  const std::string prefix = "2026-01-02 03:04:05.678 UTC [42] u-" + load::word(random.next()) +
+                             "@shop LOG:  statement: select line=n";
+  return book.add(0, topic, prefix, " " + words + (random.chance(1, 8) ? ":\n\tfrom carts" : "."));
+}
+
 // Returns true if every store may lose its disk, in which case a new cluster may replace the old.
 bool may_lose_every_store(const plan& p) {
   const auto loses_disk = [](const fault_event& e) {
@@ -264,7 +274,9 @@ std::string agents::some_lines(machine& m, prng& random, bool owed) {
     std::string text;
     for (std::uint64_t w = 1 + random.below(12); w > 0; --w)
       text += load::word(random.next()) + " ";
-    const std::uint64_t line = book_.add(0, plan_.topics ? "t0" : "default", text + ".");
+    const std::string topic = plan_.topics ? "t0" : "default";
+    const std::uint64_t line = plan_.log_formats ? add_postgresql_entry(book_, topic, text, random)
+                                                 : book_.add(0, topic, text + ".");
     book_.sent(line, by_agent, 0);
     book_.label(line, m.host->name());
     if (owed) lines_.push_back(line);

@@ -389,6 +389,7 @@ std::string disk_judge::only_in_site(const std::string& site) {
     for (const auto& record : h->copies) {
       const auto has = [&record](const holdings* o) { return o->copies.contains(record.first); };
       if (std::ranges::any_of(outside, has) || expired_somewhere(record.first)) continue;
+      if (left_for_bucket_.contains(record.first) && objects_.has_listed(record.first)) continue;
       return "only " + site + " has " + format(record.first);
     }
   }
@@ -458,7 +459,8 @@ void disk_judge::on_store_removal(std::size_t i, const std::string& name, const 
              std::ranges::count(f.second.records, id) > 0;
     };
     if (rewritten && std::ranges::any_of(flipped_, later_file_had_it)) continue;
-    if (plan_.sites > 0 && wanted > 1 && !old) check_sites(i, name, id);
+    const bool needs_two_sites = plan_.sites > 0 && wanted > 1 && !old;
+    if (needs_two_sites && !may_leave_for_bucket(id)) check_sites(i, name, id);
     if (!to.empty() && (old || enough)) continue;
     if (!to.empty() && may_leave_for_bucket(id)) {
       left_for_bucket_.insert(id);
@@ -524,8 +526,26 @@ void disk_judge::check_after_death(std::size_t i, bool power_lost) {
   }
 }
 
+std::set<std::string> disk_judge::case_files(std::size_t i) {
+  std::set<std::string> files;
+  for (const std::string& name : nodes_.host(i).stored().synced_names(store_dir + "/cases")) {
+    if (name.ends_with(".flushed")) files.insert(name);
+  }
+  return files;
+}
+
+bool disk_judge::has_last_case_file(const std::function<bool(std::size_t)>& is_selected) {
+  std::set<std::string> inside;
+  std::set<std::string> outside;
+  for (std::size_t i = 0; i < nodes_.size(); ++i) {
+    (is_selected(i) ? inside : outside).merge(case_files(i));
+  }
+  return !std::ranges::includes(outside, inside);
+}
+
 bool disk_judge::may_lose(std::size_t i) {
   if (erasures_.knows_alone(i)) return false;
+  if (has_last_case_file([i](std::size_t k) { return k == i; })) return false;
   if (!cluster::has_store(nodes_.role(i))) return true;
   const holdings& h = refresh(i);
   // What others have in their queues is not lost, but it is simpler to wait until it is handed

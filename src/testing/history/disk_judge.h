@@ -62,6 +62,10 @@ class disk_judge {
   // Returned are the lines that only this disk had: they are lost. REQUIRES: may_lose(i).
   bool may_lose(std::size_t i);
   std::set<std::uint64_t> note_loss(std::size_t i);
+  // Returns the names of the files of cases that would survive a power failure of this node.
+  std::set<std::string> case_files(std::size_t i);
+  // Returns true if the selected nodes have a file of a case that no other node has.
+  bool has_last_case_file(const std::function<bool(std::size_t)>& is_selected);
   // Empties the directory of its ingester; the same of it.
   std::set<std::uint64_t> lose_queue(std::size_t i);
   // An operator gives them up: they are owed by nobody.

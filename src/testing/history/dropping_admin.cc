@@ -7,6 +7,7 @@ namespace oklog::history {
 namespace {
 
 constexpr duration drop_reply_wait = std::chrono::seconds(10);
+constexpr duration drop_clock_error_max = std::chrono::minutes(15);  // This covers skew and jumps.
 constexpr unsigned looks_without_rules = 4;  // A request that timed out may still take effect.
 
 }  // namespace
@@ -16,7 +17,13 @@ std::string dropping_admin::draw_terms() {
   const std::string topic = random_.chance(1, 2) ? "" : "t" + std::to_string(random_.below(3));
   const bool by_field = random_.chance(1, 4);
   const std::string word = load::word(random_.next());
+  const std::int64_t earliest_ms = unix_ms(nodes_.now() - drop_clock_error_max);
   const auto selects = [=](const sent_line& l) {
+    // A rule applies only to lines with later timestamps. These are known if the sender chose them.
+    const bool has_own_id = l.records.size() == l.times_sent;
+    if (has_own_id && !l.records.empty() && std::cmp_less(l.records[0].id.ms(), earliest_ms)) {
+      return false;
+    }
     const auto has = [&l](std::string_view text) { return l.text.find(text) != l.text.npos; };
     if (!topic.empty() && l.topic != topic) return false;
     return by_field ? has("status=502") || has("\"status\":502") : has(word);

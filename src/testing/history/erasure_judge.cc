@@ -171,7 +171,8 @@ void erasure_judge::check_found_all(const ulid& name, duration begun) {
   for (std::uint64_t n = 0; n < book_.size(); ++n) {
     const sent_line& line = book_[n];
     const bool owed = line.kept != promise::none && line.times_sent == 1 && !line.released &&
-                      !line.lost && std::max(line.kept_since, line.heard_since) < begun;
+                      !line.lost && std::max(line.kept_since, line.heard_since) < begun &&
+                      !book_.may_be_dropped(n);
     for (const sent_line::record& r : line.records) {
       if (!owed && !(r.committed && *r.committed < begun)) continue;
       if (!e.wish.wants(line) || r.id < e.wish.from || r.id > e.wish.to) continue;

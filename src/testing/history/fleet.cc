@@ -99,7 +99,11 @@ node::config fleet::config_of(std::size_t i) {
   if (older(i)) {
     const cluster::formats newer = cluster::classes_format | cluster::bucket_format |
                                    cluster::erasure_format | cluster::services_format;
-    c.reads = plan_.keeps ? c.reads & ~newer : cluster::labels_format;
+    c.reads = plan_.keeps || plan_.combined ? c.reads & ~newer : cluster::labels_format;
+    if (plan_.combined) {
+      c.reads &= ~(cluster::columns_format | cluster::cases_format | cluster::sites_format |
+                   cluster::closed_ranges_format | cluster::slices_format | cluster::drop_format);
+    }
   } else if (plan_.columns && c.store) {
     c.st.columns = columns_flag(i);
     c.st.templates = plan_.templates && (plan_.seed + i + m.starts) % 8 != 0;
@@ -223,6 +227,7 @@ void fleet::burn() {
 }
 
 void fleet::leap(duration d) {
+  if (on_leap) on_leap(d);
   leapt_ += d;
   client_->leap_clocks(d);
   if (bucket_) bucket_->host().leap_clocks(d);

@@ -139,6 +139,8 @@ class fleet {
 
   // Called whenever a machine's disk begins another life.
   std::function<void(std::size_t)> on_start;
+  // Called just before time leaps, so that the other machines can leap too.
+  std::function<void(duration)> on_leap;
 
  private:
   struct life {

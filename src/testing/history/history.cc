@@ -9,6 +9,7 @@
 #include "testing/history/dropping_admin.h"
 #include "testing/history/erasing_admin.h"
 #include "testing/history/fleet.h"
+#include "testing/history/investigator.h"
 #include "testing/history/keeping_trouble.h"
 #include "testing/history/late_lines.h"
 #include "testing/history/load.h"
@@ -93,9 +94,14 @@ class history {
     if (p.alerts) team_.emplace(world_, nodes_, late_, p, book_, tell());
     if (p.combined) status_oracle_.emplace(parts());
     if (p.changes_rules) rules_oracle_.emplace(parts());
+    if (p.cases) investigator_.emplace(parts());
     trouble_.on_declared_down = [this] {
       ++out_.demanding.brief_splits;
       reading_.spawn(readers_.query_in_burst());
+    };
+    nodes_.on_leap = [this](duration length) {
+      for (std::size_t i = 0; i < agents_.size(); ++i) agents_.host(i).leap_clocks(length);
+      if (team_) team_->note_leap();
     };
     nodes_.on_start = [this](std::size_t i) {
       disks_.watch(i);
@@ -127,6 +133,7 @@ class history {
     if (well() && status_oracle_) run_to_end(status_oracle_->settle(), "checking the status");
     if (well() && plan_.keeps) let_days_pass();
     if (well() && plan_.erases && !plan_.keeps && !plan_.closed) check_nothing_moves();
+    if (well() && investigator_) run_to_end(investigator_->settle(), "checking the cases");
     if (well()) live_on();
     if (well() && plan_.fire) burn_and_adopt();
     if (well() && !agents_.stop_all()) wrong("a forwarder did not stop in order");
@@ -223,6 +230,7 @@ class history {
   std::optional<on_call_team> team_;
   std::optional<status_oracle> status_oracle_;
   std::optional<rules_oracle> rules_oracle_;
+  std::optional<investigator> investigator_;
   env::task_group senders_;
   env::task_group people_;
   env::task_group curious_;  // those who only ask, where they have to stop early
@@ -326,6 +334,7 @@ void history::go_wrong() {
   people_.spawn(status_.look_for_ever(look_every));
   if (status_oracle_) people_.spawn(status_oracle_->run());
   if (rules_oracle_) people_.spawn(rules_oracle_->run());
+  if (investigator_) senders_.spawn(investigator_->run());
   people_.spawn(transfers_.serve());
   people_.spawn(transfers_.write_documents());
   people_.spawn(transfers_.look_for_ever(look_every));
@@ -420,6 +429,7 @@ void history::calm_down() {
   transfers_.heal();
   if (team_) team_->heal();
   drops_.heal();
+  if (investigator_) investigator_->heal();
   if (status_oracle_) status_oracle_->heal();
   if (rules_oracle_) rules_oracle_->heal();
   if (plan_.closed) curious_.stop();
@@ -500,7 +510,8 @@ void history::burn_and_adopt() {
 
 void history::obey_all() {
   const auto& happened = trouble_.happened();
-  managers_.heal(happened.contains(fault::wipe) || happened.contains(fault::gone));
+  managers_.heal(happened.contains(fault::wipe) || happened.contains(fault::gone) ||
+                 happened.contains(fault::site_wipe));
   if (!run_until([this] { return managers_.settled(); }, managers_patience)) {
     wrong("agents do not do what the documents say: " + managers_.why_not());
   }

@@ -55,7 +55,7 @@ result<batch> late_lines::records_of(const late_block& b, std::size_t ingester, 
       figures_.repeated += book_.is_erased(id) ? 1 : 0;
     } else {
       book_.sent(n, ingester, static_cast<std::int64_t>(ms));
-      TRY(book_.seen(n, id));
+      TRY(book_.announced(n, id));
     }
     ms += b.step_ms;
   }

@@ -65,8 +65,10 @@ void ledger::heard(std::size_t ingester, duration now) {
 
 result<> ledger::seen(std::uint64_t number, const ulid& id) {
   sent_line& l = lines_[number];
-  for (const sent_line::record& r : l.records) {
-    if (r.id == id) return {};
+  for (sent_line::record& r : l.records) {
+    if (r.id != id) continue;
+    r.is_only_announced = false;
+    return {};
   }
   if (l.records.size() == l.times_sent) {
     return fail(errc::corruption, shown(l.text) + " was sent " + std::to_string(l.times_sent) +
@@ -74,6 +76,12 @@ result<> ledger::seen(std::uint64_t number, const ulid& id) {
   }
   l.records.push_back({id, std::nullopt});
   numbers_[id] = number;
+  return {};
+}
+
+result<> ledger::announced(std::uint64_t number, const ulid& id) {
+  TRY(seen(number, id));
+  record_of(id).is_only_announced = true;
   return {};
 }
 
@@ -168,7 +176,9 @@ void ledger::allow_drops(std::function<bool(const sent_line&)> selects, duration
 
 bool ledger::may_be_dropped(std::uint64_t number) const {
   const sent_line& l = lines_[number];
-  if (number >= droppable_ || l.records.size() == l.times_sent) return false;
+  const bool has_arrived = l.records.size() == l.times_sent && l.repeats == 0 &&
+                           std::ranges::none_of(l.records, &sent_line::record::is_only_announced);
+  if (number >= droppable_ || has_arrived) return false;
   return std::ranges::any_of(drop_rules_, [&l](const auto& rule) {
     return (l.kept == promise::none || l.kept_since >= rule.second) && rule.first(l);
   });
@@ -197,7 +207,10 @@ std::vector<ulid> ledger::records_between(const ulid& low, const ulid& high) con
 }
 
 result<std::uint64_t> ledger::identify(std::string_view text) const {
-  const std::size_t digits = std::min(text.find_first_of("0123456789"), text.size());
+  // Lines in a log format begin with a timestamp, so their number follows a marker.
+  const std::size_t marker = text.find("line=n");
+  const std::size_t start = marker == text.npos ? 0 : marker;
+  const std::size_t digits = std::min(text.find_first_of("0123456789", start), text.size());
   const auto number = parse_number<std::uint64_t>(text.substr(digits, line_digits)).value_or(0);
   if (number >= lines_.size() || lines_[number].text != text || lines_[number].times_sent == 0) {
     return fail(errc::corruption, shown(text) + " is a record, and was never sent");

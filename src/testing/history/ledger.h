@@ -53,6 +53,7 @@ struct sent_line {
     std::map<ulid, duration> erased = {};
     // The same for erasures that were not confirmed. They bind only the nodes that have them.
     std::map<ulid, duration> unconfirmed = {};
+    bool is_only_announced = false;  // True until the record has been seen in the cluster.
   };
   std::vector<record> records;
 };
@@ -71,7 +72,7 @@ class ledger {
  public:
   // A new line of that batch; its number.
   std::uint64_t add(std::uint64_t batch, const std::string& topic, std::string_view words);
-  // The same with any text around the number. REQUIRES: no digit before it.
+  // The same with any text around the number. REQUIRES: no digit before it, unless "line=n" is.
   std::uint64_t add(std::uint64_t batch, const std::string& topic, std::string_view before,
                     std::string_view after);
   void sent(std::uint64_t number, std::size_t ingester, std::int64_t not_before_ms);
@@ -83,6 +84,8 @@ class ledger {
   void heard(std::size_t ingester, duration now);
   // Error: corruption, where the line has more records than it was sent times.
   result<> seen(std::uint64_t number, const ulid& id);
+  // Notes the ID that a sender has given to a line. A drop rule may still discard that record.
+  result<> announced(std::uint64_t number, const ulid& id);
   result<> committed(std::uint64_t number, const ulid& id, duration now);
   // Nobody has it any more, and nobody is to blame.
   void release(std::uint64_t number);
@@ -120,7 +123,7 @@ class ledger {
   // Rule K36. From `now` on a rule may drop such lines; after end_drops(), no new ones.
   void allow_drops(std::function<bool(const sent_line&)> selects, duration now);
   void end_drops() { droppable_ = lines_.size(); }
-  // Never if a record is known for each time that it was sent.
+  // Never if a record has been seen for each time that it was sent, unless it was repeated.
   bool may_be_dropped(std::uint64_t number) const;
   std::uint64_t dropped_lines() const;
 

@@ -44,7 +44,8 @@ simulated_rule* on_call_team::find_rule(const std::string& name) {
 }
 
 std::int64_t on_call_team::now_ms() const {
-  return unix_ms(nodes_.host(0).env().clock.now());
+  // In histories with retention rules, the first node's clock may be weeks ahead.
+  return unix_ms(plan_.keeps ? nodes_.now() : nodes_.host(0).env().clock.now());
 }
 
 std::int64_t on_call_team::skew_ms() const {
@@ -310,7 +311,10 @@ void on_call_team::check(alerting_figures& figures) {
     rule_history& model = sent.rule->history;
     const bool is_stored = book_.owed(sent.number, world_.elapsed()) && !line.lost;
     const duration allowed = std::chrono::milliseconds(model.delay_ms - skew_ms());
-    const bool is_on_time = std::max(line.kept_since, line.heard_since) < sent.written + allowed;
+    const duration arrived = std::max(line.kept_since, line.heard_since);
+    const auto delays_it = [&](duration leap) { return sent.written <= leap && leap <= arrived; };
+    const bool is_on_time =
+        arrived < sent.written + allowed && std::ranges::none_of(leaps_, delays_it);
     model.lines.push_back({static_cast<std::int64_t>(line.records.front().id.ms()),
                            sent.content.group, sent.content.value, is_stored,
                            is_stored && is_on_time});

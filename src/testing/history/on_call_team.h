@@ -22,6 +22,8 @@ class on_call_team {
   // Sends lines, changes rules and reads the status until its task is cancelled.
   env::awaitable<void> work();
   env::awaitable<void> serve() { return pager_.serve(); }
+  // Called just before all clocks leap forward.
+  void note_leap() { leaps_.push_back(world_.elapsed()); }
   // Stops sending lines, because the faults are over.
   void heal();
   // Returns true until the lines that were sent during the faults have been delivered or given up.
@@ -65,6 +67,7 @@ class on_call_team {
   std::vector<simulated_rule> rules_;
   std::list<sent_alert_line> lines_;
   std::optional<duration> healed_at_;
+  std::vector<duration> leaps_;  // The times at which the clocks leapt.
   std::string listed_alert_;  // An alert that was firing when the rules were last listed.
   bool is_sending_ = true;
 };

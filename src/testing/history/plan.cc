@@ -75,7 +75,7 @@ prng prng_for(std::uint64_t seed, std::uint64_t what) {
 }
 
 void draw_cluster(prng& random, plan& p, const plan_options& o) {
-  const bool small = p.keeps || p.erases || p.sites > 0 || p.demanding || p.alerts;
+  const bool small = p.keeps || p.erases || p.sites > 0 || p.demanding || p.alerts || p.combined;
   const std::uint64_t drawn =
       small ? one_of(random, {3, 3, 3, 3, 4, 5}) : one_of(random, {3, 3, 3, 4, 5, 5, 6, 7, 9});
   const std::uint64_t fewest = p.sites > 0 ? p.sites + 2 + random.below(2) : 0;
@@ -279,6 +279,7 @@ void draw_keeping(plan& p) {
   if (!p.keeps) return;
   prng random = prng_for(p.seed, 12);
   p.bucket = random.chance(5, 6) || p.grows;
+  if (p.combined) p.bucket = p.features.contains(feature::bucket);
   p.bucket_returns_last = random.chance(1, 4) && p.bucket && p.faults.contains(fault::bucket_away);
   p.fire = random.chance(1, 5) && p.bucket;
   p.columns = random.chance(1, 8) || p.services;
@@ -299,7 +300,7 @@ void draw_keeping(plan& p) {
     const fault_event e{fault::rules, 0s, 0s, topic, 0, random.next()};
     if (ruled && p.faults.contains(fault::rules)) p.events.push_back(e);
   }
-  if (random.chance(1, 5) && !p.grows) draw_older(random, p);
+  if (random.chance(1, 5) && !p.grows && !p.combined) draw_older(random, p);
 }
 
 void add_event(plan& p, const fault_event& e) {
@@ -347,7 +348,7 @@ void add_restore(prng& random, plan& p) {
 }
 
 void draw_erasing(plan& p) {
-  if (!p.erases && !p.alerts) {
+  if (!p.erases && !p.alerts && !p.combined) {
     // The nodes of earlier seeds stay without these, and exchange nothing about them.
     p.settings.reads &= ~(cluster::erasure_format | cluster::lists_format | cluster::cases_format |
                           cluster::closed_ranges_format);
@@ -355,7 +356,7 @@ void draw_erasing(plan& p) {
   if (!p.erases) return;
   prng random = prng_for(p.seed, 13);
   p.late = true;
-  if (p.seed >= first_closing) p.settings.st.close_topics_from = 0;
+  if (p.seed >= first_closing && !p.combined) p.settings.st.close_topics_from = 0;
   if (!p.keeps) p.records_per_second = 8;
   p.settings.st.erase_delay = between(random, 1s, 12s);
   // Only an erasure removes lines from such a trash.
@@ -428,8 +429,10 @@ void add_demanding_faults(plan& p) {
   const duration latest = p.erases ? p.trouble / 4 : p.trouble * 3 / 4;  // An erasure comes last.
   const auto some_time = [&] { return between(random, p.trouble / 8, latest); };
   p.late = true;
-  p.settings.st.context_blocks_max = one_of(random, {1, 1, 2, 4, context_blocks_max});
-  if (random.chance(1, 2)) p.settings.stream_memory_max = one_of(random, {32, 128, 512});
+  if (!p.combined) {
+    p.settings.st.context_blocks_max = one_of(random, {1, 1, 2, 4, context_blocks_max});
+    if (random.chance(1, 2)) p.settings.stream_memory_max = one_of(random, {32, 128, 512});
+  }
   if (p.grows) p.settings.gossip.alone_after = between(random, 1s, 10s);
   // So many stores stop together that some lines have no replica left.
   duration at = some_time();
@@ -502,6 +505,162 @@ void draw_events(plan& p) {
                    [](const fault_event& a, const fault_event& b) { return a.at < b.at; });
 }
 
+void number_events(plan& p, const plan_options& o) {
+  std::vector<fault_event> kept;
+  for (std::size_t i = 0; i < p.events.size(); ++i) {
+    const bool left_out = std::find(o.without.begin(), o.without.end(), i) != o.without.end();
+    p.events[i].number = i;
+    if (!left_out) kept.push_back(p.events[i]);
+  }
+  p.events = std::move(kept);
+}
+
+prng prng_for(const plan& p, feature f) {
+  return prng_for(p.seed, 2000 + static_cast<std::uint64_t>(f));
+}
+
+// Sets the switches that the rest of the plan depends on.
+void switch_features_on(plan& p) {
+  const auto uses = [&p](feature f) { return p.features.contains(f); };
+  p.drops = uses(feature::drops);
+  p.keeps = uses(feature::retention) || uses(feature::bucket);
+  p.erases = uses(feature::erasures);
+  p.cases = uses(feature::cases);
+  p.log_formats = uses(feature::log_formats);
+  p.templates = uses(feature::templates);
+  p.services = uses(feature::services);
+  p.alerts = uses(feature::alerts);
+  p.managed = uses(feature::fleet);
+  p.closed = uses(feature::access);
+  p.demanding = uses(feature::clients);
+  p.runs_remedies = uses(feature::remedies);
+  p.changes_rules = uses(feature::rules);
+  if (uses(feature::sites)) p.sites = prng_for(p, feature::sites).chance(1, 2) ? 2 : 3;
+  if (uses(feature::outputs)) p.standing = 2;
+  // TLS takes most of a history's time if alerts or outputs send their many requests.
+  p.tls = p.closed && !p.alerts && p.standing == 0 && prng_for(p, feature::access).chance(1, 4);
+  // A lone node must be able to use its bucket from the start.
+  p.grows = p.demanding && uses(feature::bucket) && !uses(feature::upgrades) &&
+            prng_for(p, feature::clients).chance(1, 3);
+}
+
+void select_combined_faults(plan& p) {
+  if (!p.features.contains(feature::retention)) p.faults.erase(fault::rules);
+  // This fault keeps lines for less than a minute, which is less than a rule or a reader needs.
+  if (p.alerts || p.demanding) p.faults.erase(fault::retention);
+  if (p.alerts && prng_for(p, feature::alerts).chance(2, 3)) p.faults.erase(fault::skew);
+  // Amid all faults, few results are complete, so half of the histories omit most general faults.
+  prng random = prng_for(p.seed, 23);
+  if (random.chance(1, 2)) return;
+  for (const fault f : all_faults) {
+    if (random.chance(2, 3) && f < fault::leap && f != fault::stop) p.faults.erase(f);
+  }
+}
+
+// This runs after draw_keeping(), and replaces that function's choice of agents and columns.
+void draw_combined_load(plan& p) {
+  const auto uses = [&p](feature f) { return p.features.contains(f); };
+  p.records_per_second = p.keeps || p.alerts ? 3 : 8;
+  p.agents = 0;
+  if (uses(feature::agents) || p.log_formats) p.agents = 1;
+  if (p.managed) p.agents = 2;
+  p.columns = uses(feature::columns) || p.templates;
+  prng restarts = prng_for(p, feature::columns);
+  for (int i = 0; p.columns && i < 3; ++i) {
+    add_restart(restarts, p, restarts.below(p.roles.size()), p.trouble);
+  }
+  prng upgrades = prng_for(p, feature::upgrades);
+  if (uses(feature::upgrades)) draw_older(upgrades, p);
+  if (uses(feature::slices)) {
+    p.settings.st.first_slice_bits = prng_for(p, feature::slices).chance(1, 2) ? 2 : 8;
+  }
+}
+
+// Shrinks a limit so far that a history reaches it. Real clusters reach these only at scale.
+void shrink_limit(plan& p, feature limit) {
+  prng random = prng_for(p, limit);
+  node::config& c = p.settings;
+  switch (limit) {
+    case feature::small_context:
+      c.st.context_blocks_max = one_of(random, {1, 2, 4});
+      return;
+    case feature::small_streams:
+      c.stream_memory_max = one_of(random, {32, 128, 512});
+      return;
+    case feature::small_searches:
+      c.st.search_blocks_max = one_of(random, {1, 3});
+      return;
+    case feature::small_queues:
+      c.in.log.pack_waiting = one_of(random, {0, 2});
+      c.in.log.flush_raw_bytes = one_of(random, {2048, 8192});
+      return;
+    case feature::small_writes:
+      c.in.log.write_bytes_max = one_of(random, {256, 2048});
+      c.in.log.sync_bytes = one_of(random, {512, 4096});
+      return;
+    case feature::small_claims:
+      c.st.consume.target_raw_bytes = one_of(random, {512, 4096});
+      return;
+    case feature::small_merges:
+      c.st.log.compact.inputs_max = one_of(random, {3, 4, 8});
+      return;
+    case feature::small_caches:
+      c.st.cache_bytes = one_of(random, {0, 8192, 65'536});
+      c.st.bucket.cache_bytes = one_of(random, {0, 20'000});
+      return;
+    case feature::small_slices:
+      c.st.slice_bytes = static_cast<std::uint32_t>(one_of(random, {8192, 32'768}));
+      return;
+    case feature::small_repairs:
+      c.st.repair_bytes_per_second = one_of(random, {16'384, 65'536});
+      return;
+    case feature::small_erasures:
+      c.st.close_topics_from = 0;
+      return;
+    case feature::small_cases:
+      c.st.cases_bytes_max = one_of(random, {4096, 16'384});
+      return;
+    default:
+      return;
+  }
+}
+
+// Each part has its own generator, so that removing a feature changes little about the others.
+plan draw_combined_plan(const plan_options& o) {
+  plan p;
+  p.seed = o.seed;
+  p.faults = o.faults;
+  p.combined = true;
+  p.features = chosen_features(o);
+  switch_features_on(p);
+  select_combined_faults(p);
+  prng nodes = prng_for(p.seed, 24);
+  draw_cluster(nodes, p, o);
+  prng random = prng_for(p.seed, 0);
+  p.trouble = between(random, 70s, 100s);
+  if (o.trouble > 0s) p.trouble = o.trouble;
+  p.senders = static_cast<unsigned>(2 + random.below(2));
+  p.topics = random.chance(2, 3) || p.keeps;
+  p.late = random.chance(1, 2);
+  p.ask_every = between(random, 1s, 4s);
+  draw_settings(random, p);
+  draw_weather(p);
+  draw_factors(p);
+  draw_peers(p);
+  add_site_faults(p);
+  draw_keeping(p);
+  p.settings.st.bucket.cache_bytes = bucket::options().cache_bytes;
+  draw_erasing(p);
+  draw_combined_load(p);
+  for (const feature f : p.features) shrink_limit(p, f);
+  add_demanding_faults(p);
+  add_alert_faults(p);
+  add_rule_faults(p);
+  draw_events(p);
+  number_events(p, o);
+  return p;
+}
+
 // These histories choose their own faults (output_history.h).
 plan draw_output_plan(const plan_options& o) {
   plan p;
@@ -563,12 +722,19 @@ shortcut_set plan::disabled_shortcuts(std::size_t node) const {
   return some;
 }
 
+feature_set chosen_features(const plan_options& o) {
+  if (o.seed < first_combined_seed) return {};
+  feature_set chosen = o.features ? *o.features : draw_features(o.seed);
+  for (const feature f : o.without_features) chosen.erase(f);
+  return chosen;
+}
+
 plan draw_plan(const plan_options& o) {
+  if (o.seed >= first_combined_seed) return draw_combined_plan(o);
   if (o.seed >= first_alerts + alert_seeds && o.seed < first_managed) return draw_output_plan(o);
   plan p;
   p.seed = o.seed;
   p.faults = o.faults;
-  p.combined = p.runs_remedies = p.changes_rules = p.seed >= 11'000'000;
   p.services = p.seed >= first_services;
   p.erases = p.services ? p.seed % 2 == 0 : p.seed >= first_erasing;
   p.keeps = p.seed >= first_erasing ? p.seed % 5 == 0 : p.seed >= first_keeping;
@@ -611,15 +777,8 @@ plan draw_plan(const plan_options& o) {
   draw_erasing(p);
   add_demanding_faults(p);
   add_alert_faults(p);
-  add_rule_faults(p);
   draw_events(p);
-  std::vector<fault_event> kept;
-  for (std::size_t i = 0; i < p.events.size(); ++i) {
-    const bool left_out = std::find(o.without.begin(), o.without.end(), i) != o.without.end();
-    p.events[i].number = i;
-    if (!left_out) kept.push_back(p.events[i]);
-  }
-  p.events = std::move(kept);
+  number_events(p, o);
   return p;
 }
 
@@ -627,6 +786,7 @@ std::string describe(const plan& p) {
   std::string out = "seed " + std::to_string(p.seed) + "\n";
   std::string roles;
   for (const cluster::role r : p.roles) roles += (roles.empty() ? "" : " ") + std::string(name(r));
+  if (p.combined) add_line(out, "features and shrunk limits", feature_names(p.features));
   add_line(out, "nodes", roles);
   const std::string others = p.factors_differ ? ", some nodes are set to fewer" : "";
   add_line(out, "copies", std::to_string(p.factor) + others);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -11,6 +12,7 @@
 #include "oklog/cluster/member.h"
 #include "oklog/node/config.h"
 #include "testing/history/faults.h"
+#include "testing/history/features.h"
 
 namespace oklog::history {
 
@@ -57,6 +59,9 @@ struct plan {
   bool grows = false;  // If true, the first node runs alone with a bucket before the others join.
   // If true, the seed has chosen a random subset of the features, and the status has an oracle.
   bool combined = false;
+  feature_set features;        // This is empty unless `combined` is true.
+  bool cases = false;          // If true, an investigator preserves lines in cases.
+  bool log_formats = false;    // If true, the agents' files are in PostgreSQL's format.
   bool runs_remedies = false;  // If true, an operator runs commands that the status suggests.
   bool changes_rules = false;  // If true, the cluster's rules are changed, damaged and restored.
   // Load
@@ -88,8 +93,13 @@ struct plan_options {
   unsigned nodes = 0;                // 0: drawn
   unsigned factor = 0;               // 0: drawn
   duration trouble{};                // 0: drawn
+  // These two apply only from `first_combined_seed` on. If `features` is unset, the seed chooses.
+  std::optional<feature_set> features;
+  feature_set without_features;
 };
 
+// Returns the features and shrunk limits of the history that these options describe.
+feature_set chosen_features(const plan_options& o);
 plan draw_plan(const plan_options& o);
 // For people; several lines.
 std::string describe(const plan& p);

@@ -84,7 +84,7 @@ question questions::draw_question() {
   if (random_.chance(1, 4)) q.limit = 1 + random_.below(40);
   if (plan_.topics && random_.chance(1, 4)) q.topic = "t" + std::to_string(random_.below(3));
   if (random_.chance(1, 4)) q.needle = load::word(random_.next());
-  if ((plan_.columns || plan_.erases) && random_.chance(1, 3)) {
+  if ((plan_.columns || plan_.erases || plan_.log_formats) && random_.chance(1, 3)) {
     q.field = "user";
     q.needle = "u-" + load::word(random_.next());
   }

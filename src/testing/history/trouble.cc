@@ -151,7 +151,9 @@ void trouble::cut_site(std::size_t i, const fault_event& e) {
 env::awaitable<void> trouble::wipe_site(std::size_t i, fault_event e) {
   const std::string site = nodes_.site(nodes_.site(i) == nodes_.site(0) ? plan_.sites - 1 : i);
   --happened_[e.what];
-  while (site == nodes_.site(0) || !disks_.only_in_site(site).empty()) {
+  const auto is_inside = [&](std::size_t k) { return nodes_.site(k) == site; };
+  while (site == nodes_.site(0) || !disks_.only_in_site(site).empty() ||
+         disks_.has_last_case_file(is_inside)) {
     co_await world_.loop().sleep(500ms);
     const bool stopped = co_await env::is_cancelled();
     if (stopped) co_return;

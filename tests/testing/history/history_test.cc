@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <catch2/catch.hpp>
 
+#include "testing/history/reduction.h"
+
 using namespace oklog;
 using namespace oklog::history;
 using namespace std::chrono_literals;
@@ -85,6 +87,67 @@ TEST_CASE("history: only seeds from 10,000,000 on have demanding clients and sma
     CHECK(grows == demanding);
     CHECK(small_limits == demanding);
   }
+}
+
+TEST_CASE("history: every two features or shrunk limits meet in the first 200 combined seeds",
+          "[history]") {
+  std::map<feature, feature_set> partners;
+  for (std::uint64_t seed = first_combined_seed; seed < first_combined_seed + 200; ++seed) {
+    const feature_set chosen = draw_plan(some_history(seed)).features;
+    for (const feature f : chosen) partners[f].insert(chosen.begin(), chosen.end());
+  }
+  for (const feature f : every_feature()) {
+    INFO(name(f));
+    CHECK(feature_names(partners[f]) == feature_names(every_feature()));
+  }
+  CHECK(draw_plan(some_history(first_combined_seed - 1)).features.empty());
+}
+
+TEST_CASE("history: a list of features selects exactly those features", "[history]") {
+  plan_options o = some_history(first_combined_seed);
+  o.features = parse_features("drops,bucket,alerts,small-cases");
+  o.without_features = {feature::alerts};
+  const plan p = draw_plan(o);
+  CHECK((p.drops && p.bucket && !p.alerts && !p.erases && !p.has(fault::rules)));
+  CHECK(p.settings.st.cases_bytes_max < node::config().st.cases_bytes_max);
+  CHECK(p.settings.stream_memory_max == node::config().stream_memory_max);
+  CHECK_THAT(describe(p), Catch::Contains("drops,bucket,small-cases"));
+  CHECK(parse_features(feature_names(every_feature())) == every_feature());
+  CHECK(parse_features(feature_names({})) == feature_set());
+  CHECK_FALSE(parse_features("drops,rain"));
+}
+
+TEST_CASE("history: removing a feature does not change the general faults", "[history]") {
+  const auto disk_faults = [](const plan& p) {
+    std::vector<std::string> events;
+    for (const fault_event& e : p.events) {
+      if (e.what >= fault::slow_disk && e.what <= fault::kill) events.push_back(describe(e));
+    }
+    return events;
+  };
+  for (std::uint64_t seed = first_combined_seed; seed < first_combined_seed + 20; ++seed) {
+    plan_options o;
+    o.seed = seed;
+    const plan whole = draw_plan(o);
+    for (const feature f : whole.features) {
+      o.without_features = {f};
+      const plan simpler = draw_plan(o);
+      CHECK(disk_faults(simpler) == disk_faults(whole));
+      CHECK(simpler.settings.st.repair_after == whole.settings.st.repair_after);
+    }
+  }
+}
+
+TEST_CASE("history: a reduction keeps only the features, limits and events that a failure needs",
+          "[history]") {
+  plan_options o = some_history(first_combined_seed);
+  o.features = every_feature();
+  const auto fails = [](const plan& p) {
+    return p.cases && p.settings.st.close_topics_from == 0 && p.has(fault::erase);
+  };
+  const plan reduced = draw_plan(reduce(o, fails));
+  CHECK(feature_names(reduced.features) == "erasures,cases,small-erasures");
+  CHECK(reduced.events.size() == 1);
 }
 
 TEST_CASE("history: a kind of fault that is left out changes nothing about the others",

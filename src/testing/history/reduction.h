@@ -1,0 +1,14 @@
+// Simplifies a failing history for `simulate cluster --reduce`.
+#pragma once
+
+#include <functional>
+
+#include "testing/history/plan.h"
+
+namespace oklog::history {
+
+// Removes each feature, shrunk limit, kind of fault and single event without which the history
+// still fails. The failure need not be the same one.
+plan_options reduce(plan_options options, const std::function<bool(const plan&)>& fails);
+
+}  // namespace oklog::history
