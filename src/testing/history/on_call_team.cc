@@ -101,7 +101,7 @@ env::awaitable<void> on_call_team::set_up() {
     const bool cancelled = co_await env::is_cancelled();
     if (cancelled) co_return;
     lines_.clear();
-    send_lines(sending, healthy, 2 * day_ms);
+    send_lines(sending, healthy, plan_.keeps ? day_ms + 120 * minute_ms : 2 * day_ms);
     co_await sending.join();
   }
   // The list and its rule must go to the same node.

@@ -602,7 +602,9 @@ void shrink_limit(plan& p, feature limit) {
       c.st.consume.target_raw_bytes = one_of(random, {512, 4096});
       return;
     case feature::small_merges:
-      c.st.log.compact.inputs_max = one_of(random, {3, 4, 8});
+      // A merge of two files can produce two files again. The planner merges only two of this many
+      // files if their sizes grow exponentially, so a much lower limit would never stop merging.
+      c.st.log.compact.inputs_max = one_of(random, {24, 32});
       return;
     case feature::small_caches:
       c.st.cache_bytes = one_of(random, {0, 8192, 65'536});
