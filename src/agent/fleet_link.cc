@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/base/invariant.h"
 #include "oklog/base/json.h"
 #include "oklog/env/repeat.h"
 
@@ -156,6 +157,7 @@ env::awaitable<void> fleet_link::take(api::agent_report_response said) {
 
 duration fleet_link::failed(const error& why) {
   const boot_time now = env_.clock.boot();
+  REACHED("an agent could not reach the node that manages it");
   error_ = nodes_.url() + ": " + why.what;
   if (const auto times = failures_.note(now)) {
     env_.log.warn(

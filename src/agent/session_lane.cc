@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/base/invariant.h"
 #include "oklog/forward/restamp.h"
 #include "oklog/forward/split_block.h"
 
@@ -115,6 +116,7 @@ env::awaitable<void> session_lane::look_elsewhere(session_ptr link) {
     co_return;
   }
   if (still) {
+    REACHED("an agent left a silent ingester and sent its blocks again");
     error_ = "the ingester at " + format(link->place) + " is not responding";
     parts_.env.log.warn(
         "the ingester is not responding. Switching to another ingester and resending "
@@ -325,6 +327,7 @@ void session_lane::refused(session_link& link, const session::nak& no) {
     parts_.news.notify();
     return;
   }
+  REACHED("an ingester refused a block of an agent");
   const bool forbidden = no.code == static_cast<unsigned>(session::reason::forbidden);
   if (!forbidden || note_forbidden(number)) {
     parts_.env.log.warn("an ingester refused a block of lines. Trying another ingester",

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "oklog/base/bytes.h"
+#include "oklog/base/invariant.h"
 #include "oklog/base/json_fields.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf8.h"
@@ -68,6 +69,20 @@ std::vector<edition> united(const std::vector<edition>& a, const std::vector<edi
   const auto same = [](const edition& x, const edition& y) { return x.at == y.at; };
   all.erase(std::unique(all.begin(), all.end(), same), all.end());
   return all;
+}
+
+bool is_valid_history(const std::vector<edition>& editions) {
+  return !editions.empty() && editions.size() <= versions_kept &&
+         std::ranges::adjacent_find(editions, std::less_equal<>(), &edition::at) == editions.end();
+}
+
+// Returns true if no document in `merged` is older than its history in `input`.
+template <class Histories>
+bool has_newest_versions(const document_set& merged, const Histories& input) {
+  return std::ranges::all_of(input, [&merged](const auto& one) {
+    const edition* const newest = merged.newest(one.first);
+    return newest != nullptr && (one.second.empty() || newest->at >= one.second.front().at);
+  });
 }
 
 error moved_on(const edition* now, const version& wanted) {
@@ -207,9 +222,11 @@ result<edition> document_set::write(const title& of, edition next, const ulid& f
   if (last != nullptr) next.before = last->at;
   next.born = now != nullptr && keeps_state ? now->born : fresh;
   next.at = {next.before.number + 1, fresh};
+  INVARIANT(last == nullptr || next.at > last->at, "a write creates a document's newest version");
   std::vector<edition>& editions = documents_[of];
   editions.insert(editions.begin(), next);
   forget_past();
+  INVARIANT(is_valid_history(editions) && editions.front() == next, "a write takes effect");
   return next;
 }
 
@@ -223,6 +240,11 @@ bool document_set::merge(const document_set& other) {
   }
   if (before.empty()) return false;
   forget_past();
+  INVARIANT(
+      std::ranges::all_of(documents_, [](const auto& one) { return is_valid_history(one.second); }),
+      "a merge keeps each document's versions in order");
+  INVARIANT(has_newest_versions(*this, before) && has_newest_versions(*this, other.documents_),
+            "a merge keeps the newest version that either side had");
   return std::any_of(before.begin(), before.end(),
                      [this](const auto& was) { return documents_.at(was.first) != was.second; });
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/base/bytes.h"
+#include "oklog/base/invariant.h"
 #include "oklog/erasure/erasure_question.h"
 #include "oklog/erasure/erasure_reading.h"
 
@@ -53,6 +54,10 @@ std::vector<erasure_ptr> erasure_set::merge(const std::vector<erasure>& more) {
     const ulid& id = e.facts.id;
     const erasure_ptr known = find(id);
     auto next = std::make_shared<const erasure>(known ? united(*known, e) : e);
+    INVARIANT(!known || std::ranges::all_of(
+                            known->list->keys(),
+                            [&next](const record_key& key) { return next->list->has(key); }),
+              "E3: records are never removed from an erasure's list");
     const hash128 state = next->state();
     if (known && state == index_[id]) continue;
     growing_records_ += growing_records_of(*next);
@@ -123,6 +128,14 @@ void erasure_set::put_in_force(const std::vector<erasure_ptr>& changed) {
   }
   if (!differs) return;
   unite_lists(changed, *next);
+  INVARIANT(std::ranges::all_of(changed,
+                                [&next](const erasure_ptr& e) {
+                                  return std::ranges::all_of(e->list->keys(),
+                                                             [&next](const record_key& key) {
+                                                               return next->listed->has(key);
+                                                             });
+                                }),
+            "E5: the combined list has the records of every erasure");
   in_force_ = std::move(next);
 }
 

@@ -7,6 +7,7 @@
 
 #include "ingest/recovery.h"
 #include "oklog/base/assert.h"
+#include "oklog/base/invariant.h"
 #include "oklog/base/ulid.h"
 #include "oklog/record/stream_labels.h"
 #include "oklog/segment/names.h"
@@ -167,17 +168,21 @@ ingest_log::segment* ingest_log::find(std::string_view id) const {
 }
 
 void ingest_log::add_segment(std::unique_ptr<segment> found) {
+  INVARIANT(!by_id_.contains(found->content.id), "R1: queued segments have different IDs");
   found->order = next_order_++;
   by_id_.emplace(found->content.id, found->order);
   queue_.emplace(found->order, std::move(found));
 }
 
 void ingest_log::forget(segment& gone) {
+  INVARIANT(gone.is == segment::state::leaving || gone.packed,
+            "K8: a segment leaves the queue only if it was committed or rewritten");
   by_id_.erase(gone.content.id);
   queue_.erase(gone.order);  // and with it `gone`
 }
 
 void ingest_log::measure_queue() {
+  INVARIANT(by_id_.size() == queue_.size(), "R1: every queued segment can be found by its ID");
   const queue_state q = queue();
   metrics_->unconsumed_segments.set(static_cast<double>(q.segments));
   metrics_->unconsumed_bytes.set(static_cast<double>(q.bytes));
@@ -363,12 +368,17 @@ ingest_log::move_begin ingest_log::begin_commit(std::string_view id, const hash1
   const decision may = judge_commit(id, hash);
   if (may != decision::done) return {may, {}};
   segment* s = find(id);
+  INVARIANT(s->is == segment::state::pending && s->content.hash == hash,
+            "R6: a commit has the hash of the data that the store downloaded");
   s->is = segment::state::leaving;
   if (damaged || s->damaged || !all_copies) note_shortage(*s);
   if (damaged) lost_.add(s->content.id);
   if (!damaged && !s->damaged && s->doubted) lost_.drop(s->content.id);
   const auto what = s->damaged || damaged ? move_job::action::quarantine : move_job::action::remove;
   move_job job = make_move();
+  INVARIANT(!s->damaged || what == move_job::action::quarantine,
+            "K10: a damaged segment is quarantined");
+  REACHED_IF(what == move_job::action::quarantine, "K10: a damaged queue file was committed");
   job.steps.push_back({s->content.id, what, s->file_name, "", {}});
   return {decision::done, std::move(job)};
 }
@@ -412,6 +422,7 @@ std::optional<move_job> ingest_log::begin_expire(boot_time now) {
   move_job job = make_move();
   for (auto& [order, s] : queue_) {
     if (s->is != segment::state::pending || s->moving || now < s->deadline) continue;
+    REACHED("K29: a store's lease on a queued segment expired");
     s->is = segment::state::flushed;
     s->moving = true;
     ++s->expired;
@@ -439,6 +450,8 @@ result<> ingest_log::end_move(move_job job) {
     } else if (step.what == move_job::action::rename) {
       s->file_name = step.to;
     }
+    INVARIANT(step.what == move_job::action::rename || s->is == segment::state::leaving,
+              "K8: a queue file is removed only after its commit");
     if (s->is != segment::state::leaving) continue;
     // Committed, whatever became of the file: one that stays is consumed again after the next
     // start, and its records merge away.
@@ -507,6 +520,8 @@ std::optional<flush_job> ingest_log::begin_flush(boot_time boot, bool everything
   job.dir = dir_->path();
   job.id = flushing_->id;
   job.shard = flushing_->shard;
+  INVARIANT(flushing_->writer && !flushing_->writer->poisoned(),
+            "C5: a file is not finished after a failed sync");
   job.writer = std::move(flushing_->writer);
   flush_running_ = true;
   return job;
@@ -544,6 +559,7 @@ result<> ingest_log::end_flush(flush_job job, boot_time boot) {
   } else if (job.outcome.error().code == errc::no_space && !job.writer->poisoned()) {
     flushing_->writer = std::move(job.writer);  // the same again when there is room
   } else {
+    REACHED("C5: a queue file failed while it was being finished");
     poison(std::move(flushing_), job.outcome.error());
   }
   measure_queue();
@@ -555,6 +571,10 @@ result<> ingest_log::end_flush(flush_job job, boot_time boot) {
 void ingest_log::add_flushed(active_segment& done, std::uint64_t bytes, std::uint32_t shard,
                              bool renamed) {
   ASSERT(!done.refs.empty(), "only a segment with records is flushed");
+  INVARIANT(done.refs.back().offset + done.refs.back().header_frame_bytes +
+                    done.refs.back().text_frame_bytes <=
+                bytes,
+            "C6: a queued segment has only blocks that were synced");
   auto s = std::make_unique<segment>();
   s->content.id = done.id;
   s->content.shard = shard;
@@ -573,6 +593,9 @@ void ingest_log::add_flushed(active_segment& done, std::uint64_t bytes, std::uin
   s->packed = retiring_ != nullptr;  // what a copy's trailer says it does not say itself
   s->has_tail = retiring_ != nullptr;
   if (done.reason != nullptr) done.reason->add();
+  INVARIANT(retiring_ || s->content.records == done.records,
+            "R1: a queued segment has every record that was written to its file");
+  INVARIANT(s->first_serial <= s->last_serial, "K50: a segment knows which batches it holds");
   add_segment(std::move(s));
 }
 
@@ -602,6 +625,8 @@ std::optional<flush_job> ingest_log::begin_retire() {
   const auto bad = poisoned_.begin() + (found - poisoned_.begin());
   retiring_ = std::move(*bad);
   poisoned_.erase(bad);
+  INVARIANT(!retiring_->writer && retiring_->kept.empty(),
+            "C5: the unsynced blocks of a failed file have moved to another file");
   flush_job job;
   job.fs = fs_;
   job.counts = {*fs_, *dir_, *log_};
@@ -803,6 +828,9 @@ void ingest_log::end_pack(pack_job job, boot_time now) {
   if (!job.packed) return;
   // All of it was read for that: what a query met was the disk's bad day.
   if (std::exchange(s->doubted, false)) lost_.drop(job.old_id);
+  INVARIANT(s->is == segment::state::flushed, "K8: no store claims a segment during its rewrite");
+  INVARIANT(job.listed || (!job.emptied && job.content.records == s->content.records),
+            "R7: packing keeps all of a segment's records");
   if (job.emptied) {
     forget(*s);
   } else {
@@ -942,6 +970,9 @@ std::optional<write_job> ingest_log::begin_write(wall_time now, boot_time boot, 
   if (writing_ || boot < write_not_before_ || active_full()) return std::nullopt;
   inbox_.seal_waiting(boot);
 
+  INVARIANT(std::ranges::all_of(
+                again_, [this](const kept_block& b) { return rescued_.contains(b.serial); }),
+            "C6: queries can read the blocks that wait to be written again");
   write_job job;
   std::uint64_t room = active_room();
   take_again(job, room);
@@ -951,6 +982,7 @@ std::optional<write_job> ingest_log::begin_write(wall_time now, boot_time boot, 
   job.sync = job.sync || everything || sync_due(boot);
   if (idle && !job.sync) return std::nullopt;
 
+  INVARIANT(job.again.empty() || job.sync, "C5: blocks that are written again are synced at once");
   job.fs = fs_;
   job.counts = {*fs_, *dir_, *log_};
   job.dir = dir_->path();
@@ -958,6 +990,8 @@ std::optional<write_job> ingest_log::begin_write(wall_time now, boot_time boot, 
   job.indexes = indexes_;
   job.id = active_ ? active_->id : new_id(now);
   if (active_) {
+    INVARIANT(active_->writer && !active_->writer->poisoned(),
+              "C5: a file is not written after a failed sync");
     job.writer = std::move(active_->writer);
     job.labels_written = std::move(active_->labels_written);
   }
@@ -1017,6 +1051,9 @@ result<> ingest_log::end_write(write_job job, boot_time boot) {
     keep_again(std::move(job.blocks));
   }
   if (job.synced) note_synced();
+  INVARIANT(!active_ || active_->refs.empty() || !active_->kept.empty() ||
+                active_->synced_bytes == active_->file_bytes,
+            "C6: blocks stay in memory until they are synced");
   metrics_->unwritten_bytes.set(static_cast<double>(inbox_.unwritten_bytes()));
   if (job.outcome) {
     backoff_.reset();
@@ -1051,6 +1088,7 @@ void ingest_log::note_appended(write_job& job, boot_time boot) {
     a.kept.push_back(std::move(b));
   }
   if (!job.batches.empty()) {
+    INVARIANT(job.batches.front().serial > written_, "R1: batches are written in order");
     written_ = job.batches.back().serial;
     inbox_.drop_written(written_);
   }
@@ -1068,6 +1106,7 @@ void ingest_log::poison(std::unique_ptr<active_segment> bad, const error& why) {
       "a disk error occurred while writing a segment; writing the unsynced lines to a new file",
       {{"segment", bad->id}, {"synced_bytes", bad->synced_bytes}, {"err", why.what}});
   metrics_->poisoned_files.add();
+  REACHED_IF(!bad->kept.empty(), "C6: unsynced lines were rescued from a failed queue file");
   rescue(*bad);
   keep_again(std::move(bad->kept));
   bad->kept.clear();

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "oklog/base/invariant.h"
 #include "oklog/ingest/ingest_log.h"
 #include "oklog/segment/file_header.h"
 #include "oklog/segment/names.h"
@@ -151,6 +152,7 @@ class recovery {
         ++i;
         continue;
       }
+      REACHED("C14: recovery found a queue file under two names");
       TRY_LET(const bool same, same_bytes(files_[i - 1].file_name, files_[i].file_name));
       if (same) {
         TRY(remove(files_[i].file_name,
@@ -284,6 +286,7 @@ class recovery {
     const std::uint64_t synced = synced_lines(s.file, c);
     r.damaged = c.damaged_blocks > 0 || c.records < synced;
     if (c.records < synced) {
+      REACHED("K25: recovery found fewer lines than had been synced");
       log_.error("a segment has fewer readable lines than were synced to it",
                  {{"path", dir_.file(s.file.file_name)}, {"missing_at_least", synced - c.records}});
       // The file is about to be made whole, after which only the note shows the damage.
@@ -321,6 +324,7 @@ class recovery {
     metrics_.recovered_tail_bytes.add(static_cast<double>(c.tail_bytes));
     metrics_.damaged_blocks.add(static_cast<double>(c.damaged_blocks));
     if (c.tail_bytes > 0) {
+      REACHED("C4: recovery truncated an interrupted write");
       log_.warn("removed a partially written block from the end of a segment",
                 {{"path", dir_.file(s.file.file_name)}, {"bytes", c.tail_bytes}});
     }

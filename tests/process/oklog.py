@@ -19,6 +19,8 @@ import unittest
 # Colours are tested, whatever terminal the tests run in.
 os.environ["TERM"] = "xterm"
 os.environ.pop("NO_COLOR", None)
+# A node or agent that breaks an invariant aborts (see include/oklog/base/invariant.h).
+os.environ["CHECK_OKLOG_INVARIANTS"] = "1"
 
 BIN = os.environ.get("OKLOG_BIN", "oklog")
 PATIENCE = float(os.environ.get("OKLOG_TEST_PATIENCE", "60"))

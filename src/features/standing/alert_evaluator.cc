@@ -1,9 +1,11 @@
 #include "features/standing/alert_evaluator.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "features/standing/announcement_log.h"
 #include "features/standing/sample_text.h"
+#include "oklog/base/invariant.h"
 #include "oklog/base/utf8.h"
 #include "oklog/query/grouping.h"
 
@@ -205,6 +207,8 @@ void alert_evaluator::keep_line(watched& w, const alert_match& m) {
     kept.lines.erase(kept.lines.begin());
     kept.line_ids.erase(kept.line_ids.begin());
   }
+  INVARIANT(kept.lines.size() == kept.line_ids.size() && kept.lines.size() <= alert_lines_max,
+            "E5: every line that an alert quotes has an ID by which it can be erased");
   line_bytes_ += bytes_of_samples(kept);
 }
 
@@ -405,6 +409,17 @@ void alert_evaluator::pass_time(std::int64_t now, std::int64_t complete_to,
   review_excess(now);
   review_notices(now);
   forget_old(now);
+  INVARIANT(values_firing_ == static_cast<std::size_t>(std::ranges::count_if(
+                                  alerts_,
+                                  [](const auto& one) {
+                                    return one.first.starts_with('=') && one.second.is.fires();
+                                  })),
+            "A1: the limit on firing alerts counts exactly those that fire");
+  INVARIANT(ids_ == std::accumulate(values_.begin(), values_.end(), std::size_t{0},
+                                    [](std::size_t sum, const auto& one) {
+                                      return sum + one.second.window.size();
+                                    }),
+            "A1: the limit on remembered matches counts exactly those in the windows");
   last_pass_ = now;
 }
 
@@ -429,6 +444,8 @@ void alert_evaluator::take_verdict(const calc_verdict& verdict, std::int64_t at,
     r.count = breach.lines;
     r.amount = breach.amount;
   }
+  REACHED_IF(!verdict.missing.empty() && values_firing_ > 0,
+             "a partial result kept a calculated alert firing");
   // A partial result must not resolve any alert.
   for (auto& [about, a] : alerts_) {
     if (!verdict.missing.empty() && a.is.fires()) hold(a.is);
@@ -539,6 +556,7 @@ void alert_evaluator::note_unfired(const alert_record& r, const measure& by,
   for (const time_range_ms& range : r.held.all()) {
     const bool was_due = range.end - range.begin >= by.lasting + unfired_ms_min;
     if (!was_due || range.end > by.at || range.end <= std::max(r.resolved, period.begin)) continue;
+    REACHED("a rule found that its condition had been true during an interruption");
     unfired_.add(range);
     unfired_.forget_before(by.at - unfired_kept_ms);
   }
@@ -551,10 +569,13 @@ bool alert_evaluator::confirm(const std::map<std::string, std::uint64_t>& counts
     if (suspected_silent_.erase(value) == 0) continue;
     const alert_key about = "=" + value;
     live_alert& a = alerts_[about];
+    // During the confirming query, the state of another node may have brought the alert with it.
+    if (a.is.fires()) continue;
     if (count + count_erased(value) < terms_.decisive) {
       a.is.missing = unreachable;
       fire(about, a, now);
     } else {
+      REACHED("the stores had lines that a silence rule had missed");
       a.is.held = {};
       nothing_lost = false;
     }
@@ -566,6 +587,9 @@ void alert_evaluator::fire(const alert_key& about, live_alert& a, std::int64_t n
   const hours_stretch period = hours_.stretch_at(now);
   if (!period.open) return;
   alert_record& r = a.is;
+  INVARIANT(!r.fires(), "A4: an alert that is firing does not fire again");
+  INVARIANT(!r.held.empty(), "A3: an alert fires only if its condition has been true");
+  REACHED_IF(about == key_unjudged, "a silence rule reported that it cannot check");
   if (about.starts_with('=')) {
     if (values_firing_ >= alerts_firing_max) {
       excess_ = true;
@@ -584,6 +608,9 @@ void alert_evaluator::fire(const alert_key& about, live_alert& a, std::int64_t n
     static_cast<alert_samples&>(r) = w == values_.end() ? alert_samples() : w->second.samples;
   }
   r.turn = r.fired = next_turn(r, now, true);
+  INVARIANT(r.fires() && std::ranges::all_of(
+                             r.told, [&r](const auto& sent) { return sent.second < r.turn; }),
+            "A1: a new alert is news to every receiver");
   r.notified.clear();
   r.ended_muted = false;
   // A condition that outlasts a break needs a new start time, which determines the alert's ID.
@@ -598,8 +625,10 @@ void alert_evaluator::fire(const alert_key& about, live_alert& a, std::int64_t n
 
 void alert_evaluator::resolve(const alert_key& about, live_alert& a, std::int64_t now,
                               std::string_view reason) {
+  INVARIANT(a.is.fires(), "A4: only a firing alert is resolved");
   if (about.starts_with('=')) --values_firing_;
   a.is.turn = next_turn(a.is, now, false);
+  INVARIANT(!a.is.fires() && a.is.turn > a.is.fired, "A2: a resolution follows its alert");
   a.is.resolved = now;
   a.is.reason = reason;
   a.too_few_lines = false;
@@ -634,6 +663,7 @@ void alert_evaluator::review_notices(std::int64_t now) {
     if (a.is.fires() || !is_muted(about, a.is)) continue;
     for (auto& [target, told] : a.is.told) {
       if (told >= a.is.fired) continue;
+      REACHED("an alert began and ended while it was muted");
       // A receiver that missed the resolution of an earlier alert must still be notified of it.
       told = was_told_firing(told) ? a.is.fired : a.is.turn;
       a.is.ended_muted = true;

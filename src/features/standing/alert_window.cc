@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "oklog/base/invariant.h"
+
 namespace oklog::standing {
 namespace {
 
@@ -26,6 +28,7 @@ bool alert_window::add(const ulid& id, const window_options& t, time_range_set* 
   const auto at = static_cast<std::size_t>(place - ids_.begin());
   ids_.insert(place, id);
   if (crowded != nullptr) {
+    INVARIANT(t.decisive > 0, "a rule's threshold is at least one match");
     // Check each run of consecutive matches that has length `decisive` and includes the new match.
     const std::size_t more = t.decisive - 1;
     for (std::size_t i = at > more ? at - more : 0; i <= at && i + more < ids_.size(); ++i) {
@@ -81,6 +84,7 @@ void alert_window::forget_before(std::int64_t ms) {
 }
 
 std::int64_t alert_window::newest() const {
+  INVARIANT(!ids_.empty(), "only a window with matches has a newest match");
   return ms_of(ids_.back());
 }
 
@@ -116,6 +120,8 @@ void alert_window::thin(const window_options& t) {
     begin = end;
   }
   ids_.erase(into, ids_.end());
+  INVARIANT(std::ranges::adjacent_find(ids_, std::greater_equal<>()) == ids_.end(),
+            "K48: a window has each match once, in ascending order");
   thinned_ = ids_.size();
 }
 

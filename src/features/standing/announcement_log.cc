@@ -4,6 +4,8 @@
 #include <set>
 #include <utility>
 
+#include "oklog/base/invariant.h"
+
 namespace oklog::standing {
 
 bool announcement_log::sent_alert::has_stage(std::uint64_t stage) const {
@@ -57,6 +59,7 @@ void announcement_log::close_resolved_by_older_version() {
 }
 
 bool announcement_log::announce(const pending_notice& firing) {
+  INVARIANT(firing.fires, "A2: only a firing alert is announced");
   // A message about new patterns is never resolved.
   if (source_.rule().of_shapes()) return false;
   const alert_id id = id_of(firing, source_.record(firing.about).since);

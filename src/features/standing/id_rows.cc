@@ -4,6 +4,8 @@
 #include <cmath>
 #include <limits>
 
+#include "oklog/base/invariant.h"
+
 namespace oklog::standing {
 namespace {
 
@@ -55,6 +57,7 @@ bool id_rows::add(const ulid& id) {
   if (rows_.empty() || rows_.back().first < id) {
     if (!rows_.empty() && rows_.back().reaches(id)) return false;
     join_row(rows_, {id, 1});
+    INVARIANT(has(id), "A5: an output remembers a line that it has accepted");
     return true;
   }
   if (has(id)) return false;
@@ -71,6 +74,7 @@ bool id_rows::add(const ulid& id) {
     rows_ = unite(rows_, late_);
     late_.clear();
   }
+  INVARIANT(has(id), "A5: an output remembers a late line that it has accepted");
   return true;
 }
 

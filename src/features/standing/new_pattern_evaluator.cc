@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "oklog/base/hash.h"
+#include "oklog/base/invariant.h"
 #include "oklog/base/utf8.h"
 #include "oklog/query/terminal.h"
 
@@ -68,6 +69,7 @@ new_pattern_evaluator::new_pattern_evaluator(alert_rule rule, std::int64_t now)
       step_(std::min(window_ / 24, as_ms(std::chrono::hours(1)))),
       basis_(basis_of(rule_, shape_rules)),
       now_(now) {
+  INVARIANT(rule_.of_shapes(), "only a rule with -new looks for new patterns");
   targets_.reserve(rule_.notify.size());
   for (const std::string& address : rule_.notify) targets_.push_back(target_key(address));
 }

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "oklog/base/invariant.h"
 #include "oklog/base/ulid.h"
 
 namespace oklog::standing {
@@ -56,6 +57,7 @@ spans::answer spans::add(std::uint64_t sequence, std::uint32_t ms) {
   } else {
     all_.insert(behind, next);
   }
+  INVARIANT(has(sequence, ms), "A5: an output remembers a line that it has accepted");
   return answer::added;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/base/invariant.h"
 #include "oklog/env/state_file.h"
 #include "oklog/env/task_group.h"
 
@@ -16,6 +17,7 @@ constexpr duration next_try = std::chrono::milliseconds(300);
 
 env::awaitable<result<bool>> exchanged_file::change(const change_steps& steps) {
   while (writing_) {
+    REACHED("a change of a shared file waited for another change");
     const bool stopped = co_await env::is_cancelled();
     if (stopped) co_return fail(errc::cancelled, "the node is stopping");
     co_await written_.wait();
@@ -30,6 +32,7 @@ env::awaitable<result<bool>> exchanged_file::change(const change_steps& steps) {
     return true;
   };
   auto changed = co_await env::offload(env_.loop, write);
+  INVARIANT(writing_, "only one change of a shared file is written at a time");
   writing_ = false;
   if (changed && *changed) {
     ++version_;
@@ -105,6 +108,7 @@ env::awaitable<exchanged_file::spread_outcome> exchanged_file::spread(const spre
                              std::ranges::any_of(left, rules.in_other_site, &cluster::member::id);
     const bool pushed = rules.to_all ? left.empty() : what.have.size() >= wanted && !in_one_site;
     const bool done = pushed && (!rules.suffices || rules.suffices(what.have));
+    REACHED_IF(in_one_site && what.have.size() >= wanted, "a change waited to reach a second site");
     const bool stopped = co_await env::is_cancelled();
     if (done || stopped || env_.clock.boot() >= until) break;
     for (const cluster::member& m : left) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "oklog/base/invariant.h"
 #include "oklog/cluster/node_name.h"
 #include "oklog/env/task_group.h"
 
@@ -256,6 +257,7 @@ env::awaitable<void> new_formats::begin(cluster::formats what) {
   }
   if (!raised) {
     if (raised.error().code == errc::busy || (failing_ & what) != 0) co_return;
+    REACHED("a node could not record a new data format");
     failing_ |= what;
     env_.log.error(how.failed, {{"err", raised.error().what}});
     co_return;

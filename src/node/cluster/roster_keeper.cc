@@ -6,6 +6,7 @@
 #include "node/cluster/ask_members.h"
 #include "node/cluster/future_cutoffs.h"
 #include "node/cluster/gossip.h"
+#include "oklog/base/invariant.h"
 #include "oklog/base/json.h"
 #include "oklog/cluster/node_name.h"
 #include "oklog/cluster/rules.h"
@@ -602,6 +603,7 @@ void roster_keeper::look_for_own(const cluster::roster& theirs) {
   const store_entry* us = theirs.store(options_.own);
   if (us == nullptr) return;
   if (restored_by(*us)) {
+    REACHED("K16: a store learned that it was restored from a backup");
     restored_ = true;
     queue_restored_ |= us->queue == queue_ && us->queue_starts >= queue_starts_;
   }

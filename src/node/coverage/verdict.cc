@@ -8,6 +8,7 @@
 #include "node/cluster/membership.h"
 #include "node/coverage/declared_losses.h"
 #include "node/coverage/query_floors.h"
+#include "oklog/base/invariant.h"
 #include "oklog/cluster/node_name.h"
 #include "oklog/query/query.h"
 #include "oklog/segment/store_segment.h"
@@ -48,6 +49,14 @@ class judge {
     // A node with two halves may lack the same twice.
     std::set<std::string> said;
     std::erase_if(covered_.missing, [&said](const auto& s) { return !said.insert(s.text).second; });
+    INVARIANT(covered_.state == coverage_state::full || !covered_.missing.empty(),
+              "K19: a result that is not full gives a reason");
+    INVARIANT(covered_.state != coverage_state::full ||
+                  covered_.unreachable_ingesters().size() == covered_.missing.size(),
+              "K19: the only gaps of a full result are unreachable ingesters");
+    INVARIANT(covered_.state == coverage_state::partial || called_.doubts().empty(),
+              "K19: a result that is in doubt is partial");
+    INVARIANT(covered_.state >= who_.of_bucket.state, "B8: a gap in the bucket affects the result");
     return std::move(covered_);
   }
 
@@ -337,6 +346,8 @@ class judge {
     const bool others_have_it = complete_without(missing, called_, who_.roster);
     const coverage_state state =
         others_have_it ? coverage_state::degraded : coverage_state::partial;
+    REACHED_IF(others_have_it && missing.size() >= who_.roster.proved_copies(),
+               "K38: a result was complete without a whole site");
     covered_.state = std::max(covered_.state, state);
     for (coverage_gap& gap : gaps) covered_.missing.push_back(std::move(gap));
   }

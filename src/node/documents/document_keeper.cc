@@ -4,6 +4,7 @@
 
 #include "node/documents/machine_reach.h"
 #include "oklog/api/saved_documents.h"
+#include "oklog/base/invariant.h"
 #include "oklog/base/json.h"
 #include "oklog/cluster/abilities.h"
 #include "oklog/cluster/node_name.h"
@@ -62,6 +63,7 @@ env::awaitable<result<>> document_keeper::open(std::string dir, ulid own) {
     kept_ = std::make_shared<const api::written_documents>(std::move(read));
     in_force_.set(static_cast<double>(kept_->all.size()));
   } else if (loaded.error().code == errc::corruption) {
+    REACHED("a node found its documents damaged at startup");
     const auto move = [&] {
       return env::set_aside_state(env_.fs, file_.directory(), documents_name);
     };
@@ -126,6 +128,7 @@ env::awaitable<void> document_keeper::check_damage() {
   const bool has_damaged = co_await env::offload(env_.loop, look);
   // A write in progress reads `damaged_ms_` in the thread pool.
   if (file_.writing() || (has_damaged && !has_replacement())) co_return;
+  REACHED_IF(has_damaged, "another node replaced damaged documents");
   damaged_ms_ = 0;
   env_.log.info(has_damaged ? "another node has replaced the damaged documents"
                             : "the damaged documents were deleted, so their loss is accepted");
@@ -143,6 +146,7 @@ env::awaitable<result<bool>> document_keeper::change(change_fn fn) {
     return std::optional(file_text(next->all));
   };
   steps.commit = [&] {
+    INVARIANT(next && next->all != kept_->all, "only a real change of the documents is published");
     kept_ = std::move(next);
     in_force_.set(static_cast<double>(kept_->all.size()));
     file_.clear_confirmed();
@@ -151,6 +155,7 @@ env::awaitable<result<bool>> document_keeper::change(change_fn fn) {
   };
   const result<bool> changed = co_await file_.change(steps);
   if (!changed && next) {
+    REACHED("a change of the documents could not be saved");
     env_.log.error("cannot save the cluster's configuration documents",
                    {{"err", changed.error().what}});
   }
@@ -290,6 +295,8 @@ env::awaitable<result<document::edition>> document_keeper::write(const http::req
   };
   CO_TRY(co_await change(put));
   audit_change(by, of, done);
+  INVARIANT(document_set().newest(of) != nullptr && document_set().newest(of)->at >= done.at,
+            "a node has a change in its own documents before it acknowledges the change");
   CO_TRY(co_await spread(by));
   co_return done;
 }
@@ -405,6 +412,9 @@ env::awaitable<result<>> document_keeper::spread(const http::request& request) {
   rules.in_other_site = [this](const ulid& id) { return members_.in_other_site(id); };
   const exchanged_file::spread_outcome outcome = co_await file_.spread(rules);
   const bool is_only_copy = outcome.enough_disks && outcome.saved.empty();
+  REACHED_IF(!outcome.enough_disks, "a change of the documents reached too few nodes in time");
+  REACHED_IF(is_only_copy && has_other_nodes_ && has_other_nodes_(),
+             "a node that was cut off accepted a change of the documents");
   if (is_only_copy && request.warn && has_other_nodes_ && has_other_nodes_()) {
     request.warn(
         "only this node has saved the change, because it cannot reach the other nodes. They will "

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "node/cluster/new_formats.h"
+#include "oklog/base/invariant.h"
 #include "oklog/env/task_group.h"
 
 namespace oklog::node {
@@ -113,6 +114,9 @@ std::vector<std::string> erasure_keeper::damaged_files() const {
 }
 
 void erasure_keeper::put_in_force(std::shared_ptr<const erasure_set> next) {
+  INVARIANT(std::ranges::all_of(
+                all(), [&next](const auto& known) { return next->find(known.first) != nullptr; }),
+            "E3: an erasure is never deleted");
   const bool applies = next->in_force() != kept_->in_force();
   kept_ = std::move(next);
   erasures_.set(static_cast<double>(all().size()));
@@ -151,6 +155,7 @@ env::awaitable<result<>> erasure_keeper::merge(std::vector<erasure> more) {
   if (written) co_return result<>{};
   // Log the error here, because a request from another node would not log it.
   if (written.error().code != errc::cancelled) {
+    REACHED("an erasure file could not be written");
     env_.log.error("cannot write an erasure file", {{"err", written.error().what}});
   }
   co_return written.error();
@@ -235,6 +240,7 @@ env::awaitable<result<bool>> erasure_keeper::pull(ulid peer, std::string api) {
   bool stopped = co_await env::is_cancelled();
   while (!stopped && from.ended < wanted) {
     if (from.running) {
+      REACHED("two callers fetched erasures from one node at the same time");
       co_await pulled_.wait();
       stopped = co_await env::is_cancelled();
       continue;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/ingest/shortage.h"
+#include "oklog/base/invariant.h"
 #include "oklog/env/repeat.h"
 
 namespace oklog::node {
@@ -43,6 +44,7 @@ env::awaitable<void> isolation_watch::check() {
     return has_store(m.data.role) && m.state != cluster::state::left;
   });
   loss::event hidden = std::exchange(unreported_, {});
+  REACHED_IF(hidden.lines > 0 && may_be_queried, "an ingester accepted lines while it was cut off");
   if (hidden.lines > 0 && may_be_queried) loss::report(env_, "lines_hidden", std::move(hidden));
 }
 

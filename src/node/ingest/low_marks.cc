@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "oklog/base/invariant.h"
+
 namespace oklog::node {
 namespace {
 
@@ -30,11 +32,16 @@ cluster::low_water low_marks::tell(const ulid& store, const cluster::low_water& 
   if (at != marks.end()) marks.erase(marks.begin(), at);
   marks.push_back({is, run});
   if (marks.size() > marks_max) {
+    REACHED("a store left too many low-water marks unconfirmed");
     // Merge the two oldest marks, keeping the later time because it is the stricter limit.
     marks[1].mark.ms = std::max(marks[0].mark.ms, marks[1].mark.ms);
     if (marks[0].run != marks[1].run) marks[1].run = 0;
     marks.erase(marks.begin());
   }
+  INVARIANT(marks.size() <= marks_max && marks.back().mark == is,
+            "K27: an ingester remembers the mark that it has sent");
+  INVARIANT(std::ranges::is_sorted(marks, {}, [](const sent_mark& m) { return m.mark.uptime_ms; }),
+            "K27: marks are remembered in the order in which they were sent");
   return is;
 }
 

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "oklog/api/part_frames.h"
+#include "oklog/base/invariant.h"
 #include "oklog/base/utf8.h"
 #include "oklog/query/record_writer.h"
 
@@ -42,6 +43,7 @@ class lines_writer final : public answer_writer {
  private:
   const query q_;
   const length length_;
+  coverage_state header_state_ = coverage_state::full;
   const env::clock& clock_;
   std::string reported_;  // The coverage line that the client last received.
   boot_time due_{};
@@ -51,6 +53,7 @@ env::awaitable<result<>> lines_writer::begin(const coverage& covered, const quer
                                              duration took) {
   // The headers cannot list the missing nodes, so the first heartbeat must report them.
   reported_ = covered.missing.empty() && covered.given_up.empty() ? coverage_line(covered) : "";
+  header_state_ = covered.state;
   due_ = clock_.boot() + stream_heartbeat_every;
   for (const auto& [name, value] : response_headers(q_, stats, covered, took))
     out().set(name, value);
@@ -79,6 +82,10 @@ void lines_writer::send_keep_alives(bool yes) {
 
 env::awaitable<void> lines_writer::end(const coverage& covered, const query_stats& stats,
                                        result<> sent) {
+  INVARIANT(!sent || length_ != length::whole || covered.state >= header_state_,
+            "K43: the summary is never better than the header");
+  REACHED_IF(sent && length_ == length::whole && covered.state > header_state_,
+             "a result's coverage got worse after its header was sent");
   query_stats shown = shown_stats(q_, stats);
   // Browsers do not show trailers, and proxies drop them.
   std::string summary = to_json(covered, shown) + "\n";

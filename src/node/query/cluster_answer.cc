@@ -2,6 +2,7 @@
 
 #include "node/coverage/accounts.h"
 #include "node/query/old_hours.h"
+#include "oklog/base/invariant.h"
 #include "oklog/cluster/abilities.h"
 #include "oklog/cluster/node_name.h"
 #include "oklog/query/series_question.h"
@@ -69,9 +70,12 @@ env::awaitable<void> cluster_answer::open() {
     (void)erasures_.update(own_.erasures(), q_);
     q_.erased = erasures_.listed();
     co_await ask_ingesters();
+    INVARIANT(attempt > 1 || round_.stores().empty(),
+              "K17: the ingesters are pinned before the stores");
     co_await pin_stores();
     const bool learned = co_await learn_erasures();
     if (!learned) break;
+    REACHED("E5: a query started again because it learned of an erasure");
     if (attempt == attempts_max) {
       tally_.doubt(gap_kind::erasure,
                    "new erasures kept arriving while the query was starting. Run the query again");
@@ -198,6 +202,7 @@ api::part_ask cluster_answer::request(const id_stretch& range) const {
 }
 
 void cluster_answer::ask_ingester(source_target to) {
+  INVARIANT(!coverage_, "K43: no ingester is pinned after the coverage has been decided");
   api::part_ask ask = request({q_.from, q_.to});
   if (!to.own) ask.node = format(to.member);
   to.request.start = planner_.first_id();
@@ -206,6 +211,7 @@ void cluster_answer::ask_ingester(source_target to) {
 }
 
 void cluster_answer::ask_store(store_request r) {
+  INVARIANT(coverage_.has_value(), "K43: the coverage is decided before a store is read");
   const store_round::store& store = round_.stores()[r.store];
   if (sources_.open_sources() >= 2 * members_asked_max || sources_.all.size() >= sources_max) {
     // Nobody will read these copies, so the result is partial however many replicas exist.
@@ -313,6 +319,11 @@ std::string cluster_answer::take_output() {
 }
 
 env::awaitable<void> cluster_answer::finish() {
+  REACHED_IF(coverage_ && std::ranges::any_of(members_.others(serves_store),
+                                              [this](const cluster::member& m) {
+                                                return !tally_.stores().contains(format(m.id));
+                                              }),
+             "K43: a store returned during a query");
   tasks_.stop();
   // A source's statistics are in its summary, so wait briefly for summaries that are on their way.
   const auto is_awaited = [this](const auto& s) {
@@ -498,6 +509,7 @@ void cluster_answer::replace_unread(std::size_t number,
       const auto copy = std::ranges::find(to.request.copies, part.where, partition_of);
       if (copy == to.request.copies.end()) continue;
       tally_.store_failed(format(to.member), part.why, gap_kind::unreadable);
+      REACHED("K20: a query read a damaged partition from another store");
       const ulid at = planner_.later(part.from, reached(number));
       (void)take_over(to.request.store, trouble::failed, {*copy}, at);
     }

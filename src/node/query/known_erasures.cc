@@ -1,6 +1,7 @@
 #include "node/query/known_erasures.h"
 
 #include "node/cluster/ask_members.h"
+#include "oklog/base/invariant.h"
 #include "oklog/env/task_group.h"
 
 namespace oklog::node {
@@ -14,6 +15,7 @@ env::awaitable<void> learn_erasures_of(env::scheduler& loop, erasure_source& sou
   const result<> learned =
       co_await env::with_timeout(loop, erasures_learned_within, "no response", std::move(learning));
   if (learned) co_return;
+  REACHED("a query could not fetch another node's erasures");
   failures.push_back(
       "node " + format(node) + " at " + address +
       " has erasures that this node could not fetch, so the result may include erased lines: " +

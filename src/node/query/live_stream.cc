@@ -5,6 +5,7 @@
 
 #include "node/query/old_hours.h"
 #include "node/query/send_matches.h"
+#include "oklog/base/invariant.h"
 #include "oklog/query/batch_prefilter.h"
 
 namespace oklog::node {
@@ -122,6 +123,8 @@ stream_state live_stream::state() const {
   if (unlabelled_) is.covered.add_unlabelled();
   const std::uint64_t late = from_.first.late();
   is.times_late += late;
+  INVARIANT(!unread_ || !is.covered.missing.empty(),
+            "K45: a stream reports a range that it has not read completely");
   if (late > 0) is.late.push_back(std::to_string(late) + " " + std::string(api::late_lines));
   return is;
 }
@@ -138,6 +141,7 @@ env::awaitable<result<coverage>> live_stream::send_stored(const query& q, std::s
   const bool skips = again && skips_forgotten();
   query asked = q;
   if (skips && sent_.may_have_forgotten(q.from)) {
+    REACHED("a stream skipped a range whose lines it had forgotten");
     asked.from = std::min(q.to, *sent_.forgotten_to());
     note_uncertain(q.from, asked.from);
   }
@@ -177,6 +181,7 @@ env::awaitable<result<>> live_stream::send_since(ulid from, std::size_t memory, 
       expected_coverage_since(unread_ ? std::min(from, unread_->from()) : from);
   CO_TRY_LET(const coverage found, co_await send_stored(since, memory, again));
   if (!found.may_lack_lines()) co_return result<>{};
+  REACHED("a stream's history or catch-up was incomplete");
   if (!unread_) unread_.emplace();
   const ulid to = std::max(from, highest_stored_at(env_.clock.now()));
   unread_->add(from, to, found, expected, env_.clock.boot());
@@ -203,6 +208,8 @@ void live_stream::check_missed_late() {
 // Reads the whole range in which the reader accepts late lines. These queries are spaced out,
 // because an import can cause missed lines for hours (rule K48).
 env::awaitable<result<>> live_stream::read_late_lines(std::size_t memory) {
+  INVARIANT(env_.clock.boot() >= late_read_at_, "K48: late lines are read at a limited rate");
+  REACHED("a rule's stream read its window again for late lines");
   needs_late_read_ = false;
   const duration age_max = watcher_.late_request().age_max;
   const ulid oldest = ulid::lowest(timestamp_at_age(env_.clock.now(), age_max));
@@ -215,6 +222,7 @@ env::awaitable<result<>> live_stream::read_late_lines(std::size_t memory) {
 }
 
 env::awaitable<result<>> live_stream::retry_unread(std::size_t memory) {
+  INVARIANT(unread_.has_value(), "K45: a stream remembers the range that it must read again");
   retry_due_ = false;
   query range = q_;
   range.from = unread_->from();
@@ -222,8 +230,10 @@ env::awaitable<result<>> live_stream::retry_unread(std::size_t memory) {
   const coverage expected = expected_coverage_since(range.from);
   const result<coverage> found = co_await send_stored(range, memory, true);
   if (!found) co_return found.error();
+  REACHED_IF(!found->may_lack_lines(), "a stream filled a gap");
   if (found->state != coverage_state::partial) unread_.reset();
   if (found->may_lack_lines()) {
+    REACHED("a stream's attempt to fill a gap was incomplete too");
     if (!unread_) unread_.emplace();
     unread_->add(range.from, range.to, *found, expected, env_.clock.boot());
   }

@@ -9,6 +9,7 @@
 #include "node/query/data_searcher.h"
 #include "node/query/erasure_barrier.h"
 #include "node/query/old_hours.h"
+#include "oklog/base/invariant.h"
 #include "oklog/store/context.h"
 
 namespace oklog::node {
@@ -279,6 +280,8 @@ class local_data::reader final : public match_source {
 
 std::unique_ptr<match_source> local_data::read(query q, match_form form, std::size_t memory,
                                                api::breadth b) {
+  INVARIANT(b != api::breadth::cluster || alone(),
+            "K19: a node speaks for the whole cluster only if it is alone");
   return std::make_unique<reader>(*this, std::move(q), std::move(form), memory, b);
 }
 

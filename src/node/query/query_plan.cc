@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "oklog/base/invariant.h"
 #include "oklog/store/placement.h"
 
 namespace oklog::node {
@@ -205,6 +206,8 @@ bool query_plan::reassign(std::size_t n, std::size_t store, trouble what, shares
   if (next == nullptr) return false;
   // One that was slow before is asked once more, and then waited for.
   if (next->is == copy_standing::slow) next->is = copy_standing::slow_again;
+  INVARIANT(next->store != store && next->is != copy_standing::failed,
+            "K20: a replica that has failed is not read again");
   copy.reader = next->store;
   copy.summed = false;
   load_[next->store] += copy.bytes;

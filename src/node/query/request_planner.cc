@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "oklog/api/partition_list.h"
+#include "oklog/base/invariant.h"
 
 namespace oklog::node {
 
@@ -36,6 +37,22 @@ request_planner::takeover request_planner::replace(std::size_t store, trouble wh
   std::erase_if(copies, [&](std::size_t n) { return !plan_.copies()[n].ids.meets(rest); });
   takeover result;
   result.requests = requests_for(plan_.replace(store, what, copies, result.left), from);
+  INVARIANT(
+      std::ranges::all_of(copies,
+                          [&result](std::size_t n) {
+                            const auto reads = [n](const store_request& r) {
+                              return std::ranges::count(r.copies, n) > 0;
+                            };
+                            return std::ranges::count(result.left, n) > 0 ||
+                                   std::ranges::any_of(result.requests, reads);
+                          }),
+      "K18: a failed store's partitions are either requested elsewhere or reported as unread");
+  REACHED_IF(what == trouble::slow && !result.requests.empty(),
+             "another store took over from a slow one during a query");
+  REACHED_IF(what == trouble::failed && !result.requests.empty() && from != first_id(),
+             "another store took over in the middle of a query's range");
+  REACHED_IF(what == trouble::failed && !result.left.empty(),
+             "a store failed during a query and no other store had its partitions");
   return result;
 }
 
@@ -49,6 +66,10 @@ std::vector<store_request> request_planner::requests_for(const query_plan::share
     std::map<std::tuple<id_stretch, bool, bool, bool>, std::vector<std::size_t>> groups;
     for (const std::size_t n : copies) {
       const plan_copy& c = plan_.copies()[n];
+      INVARIANT(std::ranges::count(c.holders, store, &plan_copy::holder::store) > 0,
+                "K18: a store is asked only for a version of a partition that it holds");
+      INVARIANT(!c.summed || !c.undecided,
+                "L10: a store does not count lines whose labels only the coordinator can decide");
       const bool deferred = !c.ids.meets(urgent) && !plan_.is_bucket(store);
       if (c.ids.meets(rest)) groups[{c.part, c.undecided, c.summed, deferred}].push_back(n);
     }

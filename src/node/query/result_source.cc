@@ -1,6 +1,7 @@
 #include "node/query/result_source.h"
 
 #include "node/coverage/clock_doubt.h"
+#include "oklog/base/invariant.h"
 
 namespace oklog::node {
 
@@ -22,6 +23,7 @@ result_source::result_source(source_set& set, source_target to, api::part_ask as
 }
 
 void result_source::release() {
+  INVARIANT(is_deferred(), "L13: only a deferred request is released");
   if (state_ == source_state::estimating) state_ = source_state::connecting;
   if (state_ == source_state::deferred) state_ = source_state::streaming;
   set_.room.notify();
@@ -35,6 +37,8 @@ bool result_source::check_stall() {
 }
 
 void result_source::feed(answer_merge& merge, std::size_t number) {
+  INVARIANT(state_ != source_state::failed,
+            "K19: a source's failure is handled before the merge continues");
   if (must_filter_ || got_.terms.must_filter) merge.check(number);
   for (auto& item : buffer_) std::visit([&](auto& v) { merge.add(number, std::move(v)); }, item);
   buffer_.clear();
@@ -64,6 +68,7 @@ env::awaitable<void> result_source::run() {
   if (read) set_.tally.said(target.half, target.member, got_.summary.covered);
   if (is_reading() && !reading_.stopping()) {
     state_ = read ? source_state::finished : source_state::failed;
+    REACHED_IF(!read && got_.sent_blocks, "a node failed after it had sent part of a result");
     if (!read) got_.failure = read.error();
   }
   set_.note_news();
@@ -168,6 +173,7 @@ env::awaitable<result<>> result_source::read_first_frame() {
   if (got_.summary.now_ms == 0) co_return result<>{};
   const std::int64_t now = std::max<std::int64_t>(unix_ms(set_.env.clock.now()), 0);
   const std::string why = clock_doubt(set_.q, static_cast<std::uint64_t>(now), got_.summary.now_ms);
+  REACHED_IF(!why.empty(), "a query found that an ingester's clock differs");
   if (!why.empty()) set_.tally.doubt(gap_kind::clock_skew, target.who + ": " + why);
   co_return result<>{};
 }
@@ -187,6 +193,7 @@ env::awaitable<result<>> result_source::until_wanted() {
 }
 
 void result_source::add(std::variant<std::string, batch, ulid> item, std::size_t bytes) {
+  INVARIANT(got_.responded && !is_deferred(), "L13: a deferred request delivers no lines");
   buffer_.push_back(std::move(item));
   buffered_bytes_ += bytes;
   set_.note_news();

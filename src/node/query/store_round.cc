@@ -6,6 +6,7 @@
 #include "node/coverage/verdict.h"
 #include "node/query/old_hours.h"
 #include "oklog/api/part_api.h"
+#include "oklog/base/invariant.h"
 #include "oklog/cluster/node_name.h"
 
 namespace oklog::node {
@@ -74,6 +75,10 @@ env::awaitable<void> store_round::ask(ulid from, ulid to, own_parts& own, std::s
   if (bucket_ != nullptr) co_await pin_bucket(from, to, memory);
   std::vector<listed_store> listed;
   for (const store& s : stores_) listed.push_back({s.id, s.days(), s.own != nullptr, s.bucket});
+  INVARIANT(
+      std::ranges::all_of(
+          stores_, [&roll](const store& s) { return s.bucket || roll.stores().contains(s.id); }),
+      "K19: every store that a query reads is accounted for in its coverage");
   plan_ = query_plan(listed, labels_);
 }
 
@@ -92,6 +97,8 @@ void store_round::add_differing(const erased_ptr& list, differing_nodes& to) con
 
 // In the tally it has the id 0. No roster counts that, so if it fails the answer is partial.
 env::awaitable<void> store_round::pin_bucket(ulid from, ulid to, std::size_t memory) {
+  INVARIANT(std::ranges::all_of(stores_, &store::settled),
+            "B6: the stores are pinned before the bucket is read");
   std::deque<store_catalogue> held;
   std::vector<const store_catalogue*> disks;
   for (const store& s : stores_) disks.push_back(&held.emplace_back(s.held()));

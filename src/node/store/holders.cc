@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "oklog/base/invariant.h"
+
 namespace oklog::node {
 
 holders::holders(env::environment env, const membership& members, const roster_keeper& roster,
@@ -83,6 +85,15 @@ std::optional<store_placement> holders::placement() {
   p.one_site = !p.sites.empty() && p.factor > 1 && std::ranges::all_of(p.accepting, beside_first) &&
                other_sites_count(roster_.roster(), roster_.store());
   if (p.one_site && !keep_own_copy(p)) return std::nullopt;
+  INVARIANT(alone || p.accepting.size() >= p.factor, "K8: lines are moved only to N stores");
+  INVARIANT(alone || std::ranges::all_of(p.accepting,
+                                         [this](const std::string& id) {
+                                           return may_hold(parse_ulid(id).value());
+                                         }),
+            "K14: only admitted stores receive new replicas");
+  INVARIANT(!p.one_site || names(p.accepting, own),
+            "K38: a store that writes within one site keeps a replica itself");
+  REACHED_IF(p.one_site, "K38: a store placed all replicas in one site");
   return p;
 }
 

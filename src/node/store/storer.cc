@@ -6,6 +6,7 @@
 #include "node/erasures/erasure_source.h"
 #include "node/memory_limits.h"
 #include "node/store/cache_room.h"
+#include "oklog/base/invariant.h"
 #include "oklog/env/memory.h"
 #include "oklog/env/repeat.h"
 #include "oklog/loss/report.h"
@@ -518,12 +519,14 @@ env::awaitable<void> storer::merge(std::vector<claim> claims) {
   if (full) busy_until_ = env_.clock.boot() + busy_lasts;
   std::vector<consume_input> inputs;
   for (const claim& c : claims) {
+    INVARIANT(fetched_.contains(c), "R6: a store merges only segments that it has downloaded");
     inputs.push_back({c, std::move(fetched_[c])});
     fetched_.erase(c);
   }
   // Claimed while there were enough stores: what has changed since fails the round.
   const auto placement = holders_->placement();
   if (!placement) {
+    REACHED("K8: too few stores were left for segments that had been claimed");
     feed(consumer::in::merge_failed{});
     co_return;
   }
@@ -561,6 +564,13 @@ env::awaitable<void> storer::merge(std::vector<claim> claims) {
   env_.log.debug("merged", {{"segments", claims.size()},
                             {"pieces", done->pieces.size()},
                             {"records", done->records_out}});
+  INVARIANT(std::ranges::all_of(done->pieces,
+                                [&placement](const piece& p) {
+                                  return p.write_set.size() ==
+                                         std::min<std::size_t>(placement->factor,
+                                                               placement->accepting.size());
+                                }),
+            "R2: every new segment has N stores in its write set");
   std::vector<std::string> could = placement->accepting;
   could.resize(std::min<std::size_t>(could.size(), placement->factor));
   feed(consumer::in::merged{std::move(done->pieces), log_->store_id(), std::move(could)});

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/base/backoff.h"
+#include "oklog/base/invariant.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
 #include "oklog/segment/names.h"
@@ -144,6 +145,8 @@ env::awaitable<copy_remover::consent> copy_remover::who_hold(const own_copy& own
     found.too_old |= *said == api::holding::expired;
   }
   if (found.by.size() < wanted || breaks_site_proof(found.by)) found = {};
+  INVARIANT(found.by.empty() || std::set(found.by.begin(), found.by.end()).size() >= wanted,
+            "R2: N different stores confirm a surplus replica");
   co_return found;
 }
 
@@ -225,6 +228,7 @@ env::awaitable<void> copy_remover::let_go(partition where, std::vector<std::stri
   }
   if (there && c.given.too_old) there = co_await raise_floor(own->held);
   if (!there) {
+    REACHED("K13: a surplus replica was kept after the second check");
     put_off(where);
     (void)co_await mark(where, false);
     co_return;
@@ -235,6 +239,10 @@ env::awaitable<void> copy_remover::let_go(partition where, std::vector<std::stri
     (void)co_await mark(where, false);
     co_return;
   }
+  INVARIANT(log_.marked().contains(where), "K13: a surplus replica is marked before it is deleted");
+  INVARIANT(env_.clock.boot() >= c.until, "K13: a surplus replica is deleted only after the wait");
+  INVARIANT(!c.given.by.empty() && std::ranges::count(c.given.by, log_.store_id()) == 0,
+            "K13: a surplus replica is deleted only if other stores have confirmed it");
   co_await env::offload(env_.loop, [&job] { job->run(); });
   const bool gone = log_.end_release(std::move(*job));
   if (gone) {
@@ -275,6 +283,8 @@ api::holding copy_remover::has_digest(const partition& where, const set_digest& 
   if (own->digest.count < digest.count) return api::holding::no;
   const bool same_labels = labels.count == 0 || own->labels == labels;
   const bool same = own->settled && own->digest == digest && same_labels;
+  INVARIANT(!log_.marked().contains(where) && !own->damaged,
+            "K13: a store does not vouch for a marked or damaged replica");
   return same ? api::holding::yes : api::holding::unknown;
 }
 
@@ -291,6 +301,7 @@ env::awaitable<api::holding> copy_remover::has_records(partition where, some_rec
   }
   // It may have been marked while it was looked for.
   if (!held || !*held || !may_confirm(where)) co_return api::holding::no;
+  INVARIANT(!log_.marked().contains(where), "K13: a store does not vouch for a marked replica");
   co_return api::holding::yes;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/base/invariant.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
 #include "oklog/store/file_restore_job.h"
@@ -65,6 +66,7 @@ env::awaitable<void> deleted_files::restore_found() {
       continue;
     }
     std::erase(found_, segment);
+    REACHED("a store restored a segment file that another program had deleted");
     restored_ = {restored_.files + 1, env_.clock.now()};
     ++files;
   }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/disk/check_slice.h"
+#include "oklog/base/invariant.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
 #include "oklog/loss/report.h"
@@ -270,6 +271,7 @@ env::awaitable<bool> segment_replacer::set_aside(segment_ptr bad) {
   co_await env::offload(env_.loop, [&job] { job->run(); });
   const auto done = log_.end_damage(std::move(*job));
   if (!done) co_return false;
+  REACHED("C12: a damaged segment was replaced");
   replaced_.add();
   env_.log.info("repaired a damaged segment and moved the damaged file to quarantine",
                 {{"segment", bad->name}, {"records", bad->footer.digest.count}});

@@ -5,6 +5,8 @@
 #include <set>
 #include <utility>
 
+#include "oklog/base/invariant.h"
+
 namespace oklog {
 namespace {
 
@@ -51,6 +53,7 @@ void make_fit(removal_groups& staying, std::uint64_t newest, const removal_terms
   });
   for (const removal_group& group : order) {
     if (left <= terms.retain_bytes) break;
+    REACHED("the size limit deleted a partition early");
     left -= staying.extract(group).mapped();
   }
 }
@@ -208,12 +211,20 @@ std::vector<held_partition> due_partitions(std::vector<held_partition> held,
   for (held_partition& p : held) {
     if (!staying.contains(group_of(p))) due.push_back(std::move(p));
   }
+  INVARIANT(terms.retain_bytes != 0 || std::ranges::all_of(due,
+                                                           [&terms](const held_partition& p) {
+                                                             return terms.has_expired(
+                                                                 p.where.window, p.topics);
+                                                           }),
+            "K12: without a size limit, only expired partitions are deleted");
   return due;
 }
 
 removal_plan plan_removal(const std::vector<held_partition>& due, const removal_terms& terms,
                           const removal_floors& floors,
                           const std::function<bool(const partition&)>& in_bucket) {
+  INVARIANT(std::ranges::is_sorted(due, {}, [](const held_partition& p) { return p.where.window; }),
+            "K12: partitions are removed in the order of their windows");
   removal_plan plan;
   plan.floors = floors;
   std::uint64_t reached = 0;
@@ -227,10 +238,12 @@ removal_plan plan_removal(const std::vector<held_partition>& due, const removal_
     } else if (in_bucket(p.where)) {
       ready.push_back(&p);
     } else {
+      REACHED("an expired partition stayed on disk because the bucket lacked it");
       waiting.add(p, terms, floors.off_disk);
     }
   }
   for (const held_partition* p : ready) {
+    REACHED_IF(waiting.hold_back(*p), "an uploaded partition waited for an older one");
     if (waiting.hold_back(*p)) continue;
     plan.saved.push_back(p->where);
     plan.floors.off_disk.raise(p->topics, p->where.window + 1);
@@ -240,6 +253,12 @@ removal_plan plan_removal(const std::vector<held_partition>& due, const removal_
   if (reached == 0) return plan;
   raise_by_age(plan.floors, reached, terms);
   forget_unruled(plan.floors, terms.rules);
+  INVARIANT(plan.floors.off_disk.others() >= floors.off_disk.others() &&
+                std::ranges::all_of(floors.off_disk.named(),
+                                    [&plan](const auto& cutoff) {
+                                      return plan.floors.off_disk.of(cutoff.first) >= cutoff.second;
+                                    }),
+            "K12: a retention cutoff never moves back");
   return plan;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/base/invariant.h"
 #include "store/write/merge_layout.h"
 #include "store/write/piece_writer.h"
 #include "store/write/service_census.h"
@@ -70,6 +71,12 @@ result<> choose_order(const compact_plan& plan, const compact_config& config, se
 // sets are what the outputs' and the dropped records' make together (K11).
 result<> merge_inputs(const compact_plan& plan, piece_writer& main, piece_writer& tail,
                       const erased_records* listed, shortcut_set disabled, merge_counts& counts) {
+  INVARIANT(std::ranges::all_of(plan.inputs,
+                                [&plan](const segment_ptr& s) {
+                                  return s->footer.partition ==
+                                         plan.inputs.front()->footer.partition;
+                                }),
+            "K6: a merge never combines different partitions");
   merge_target target{plan.inputs.front()->footer.partition, plan.seam, &main, &tail, listed};
   input_indexes indexes;
   if (!disabled.has(shortcut::reuse_indexes)) target.indexes = &indexes;

@@ -4,6 +4,7 @@
 
 #include "oklog/base/assert.h"
 #include "oklog/base/backoff.h"
+#include "oklog/base/invariant.h"
 
 namespace oklog {
 
@@ -55,6 +56,7 @@ void consumer::take(outputs& o, boot_time now, const in::fetched& i) {
   if (phase_ != phase::fetching || i.what != fetching_) return;
   const auto again = find(i.what);
   if (again != gathered_.end()) {
+    REACHED("K29: a store claimed a segment again after its lease had expired");
     // Its lease had run out, and it is ours once more: merged twice, it would look damaged.
     again->hash = i.hash;
     again->awaited = i.awaited;
@@ -64,6 +66,7 @@ void consumer::take(outputs& o, boot_time now, const in::fetched& i) {
   const bool fits = gathered_.empty() || (gathered_.front().shard == i.shard &&
                                           raw_bytes_ + i.raw_bytes <= claim_raw_bytes_max);
   if (!fits) {
+    INVARIANT(!held_, "R5: a store does not forget a segment that it has claimed");
     held_ = got;
     return start_merge(o);
   }
@@ -152,6 +155,12 @@ void consumer::gather_on(outputs& o, boot_time now) {
 
 void consumer::start_merge(outputs& o) {
   ASSERT(!gathered_.empty(), "consumer: a merge of nothing");
+  INVARIANT(
+      std::ranges::all_of(gathered_,
+                          [this](const gathered& g) { return g.shard == gathered_.front().shard; }),
+      "K6: a merge never combines different shards");
+  INVARIANT(gathered_.size() == 1 || raw_bytes_ <= claim_raw_bytes_max,
+            "K10: a store merges a limited amount of queued data at a time");
   phase_ = phase::merging;
   out::merge merge;
   for (const gathered& g : gathered_) merge.claims.push_back(g.what);
@@ -159,6 +168,8 @@ void consumer::start_merge(outputs& o) {
 }
 
 void consumer::start_commit(outputs& o, boot_time) {
+  INVARIANT(phase_ == phase::replicating && awaited_.empty(),
+            "K8: a segment is committed only after every replica is confirmed");
   phase_ = phase::committing;
   commit_failed_ = false;
   for (const gathered& g : gathered_) o.push_back(out::commit{g.what, g.hash, committed_to_});
@@ -172,6 +183,7 @@ void consumer::settle(outputs& o, boot_time now, const claim& what, bool committ
   if (found == gathered_.end()) return;
   gathered_.erase(found);
   if (!committed) {
+    REACHED("K8: a commit failed after the lines had been replicated");
     commit_failed_ = true;
     o.push_back(out::fail_back{what});
   }

@@ -1,10 +1,12 @@
 #include "oklog/store/placement.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "oklog/base/bytes.h"
 #include "oklog/base/hash.h"
+#include "oklog/base/invariant.h"
 #include "oklog/store/keep_rules.h"
 
 namespace oklog {
@@ -57,6 +59,8 @@ std::vector<std::string> write_set(const partition& where, std::vector<std::stri
                                    unsigned factor, const site_map& sites) {
   std::vector<std::string> ranked = rank_stores(where, std::move(accepting), sites);
   if (ranked.size() > factor) ranked.resize(factor);
+  INVARIANT(std::set(ranked.begin(), ranked.end()).size() == ranked.size(),
+            "K8: replicas are placed on different stores");
   return ranked;
 }
 

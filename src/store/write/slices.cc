@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/base/invariant.h"
 #include "oklog/base/json.h"
 
 namespace oklog {
@@ -55,6 +56,8 @@ std::uint32_t slice_plan::shard_of(const ulid& id, std::uint32_t stamp) const {
   const unsigned bits = bits_of(window_of(id));
   if (bits == 0) return stamp / stamps_a_shard % slice_flag;
   const auto number = static_cast<std::uint32_t>((id.ms() % window_ms << bits) / window_ms);
+  INVARIANT(id.ms() < slice_end_ms({window_of(id), slice_flag | bits << slice_bits_shift | number}),
+            "L9: a record is older than the end of its slice");
   return slice_flag | bits << slice_bits_shift | number;
 }
 

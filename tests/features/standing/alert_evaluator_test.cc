@@ -335,6 +335,23 @@ TEST_CASE(
 }
 
 TEST_CASE(
+    "alert: an absence alert that another node sent during the confirming query is not sent again "
+    "(A4)",
+    "[standing]") {
+  alert_evaluator other(rule_of(R"("fewer_than":2)"), start);
+  other.pass_time(start + 1000, start, {});
+  REQUIRE(other.confirm({{"", 0}}, start + 1000));
+  for (const pending_notice& news : other.pending_notices()) other.mark_notified(news);
+
+  alert_evaluator judge(rule_of(R"("fewer_than":2)"), start);
+  judge.pass_time(start + 1000, start, {});
+  judge.load_state(other.everything());
+  CHECK(judge.confirm({{"", 0}}, start + 2000));
+  CHECK(judge.record("=").fires());
+  CHECK(judge.pending_notices().empty());
+}
+
+TEST_CASE(
     "alert: an unreachable receiver later gets both notifications in order, but a new receiver "
     "gets only firing alerts",
     "[standing]") {

@@ -2,6 +2,7 @@
 
 #include "features/bucket/search/object_search.h"
 #include "features/bucket/search/opened_object.h"
+#include "oklog/base/invariant.h"
 #include "oklog/erasure/long_lines.h"
 #include "oklog/store/scan.h"
 
@@ -90,6 +91,7 @@ env::awaitable<result<bool>> has_erased_records(env::environment env, fetcher& f
 env::awaitable<result<std::vector<record_key>>> find_late_records(env::environment env,
                                                                   fetcher& from, object_ptr object,
                                                                   erasure_in_force e) {
+  INVARIANT(e.question != nullptr, "E2: only an erasure with a query searches for late lines");
   std::vector<record_key> found;
   const record_visitor add = [&found](const record_view& r) { found.push_back(oklog::key_of(r)); };
   query asked = question_as_search(e);

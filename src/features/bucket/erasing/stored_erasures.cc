@@ -4,6 +4,7 @@
 
 #include "features/bucket/manifests/cluster_lister.h"
 #include "features/bucket/manifests/index.h"
+#include "oklog/base/invariant.h"
 #include "oklog/base/text.h"
 
 namespace oklog::bucket {
@@ -64,6 +65,7 @@ class erased_reader {
 }  // namespace
 
 erasure_name name_erasure(const ulid& id, const erased_records& list) {
+  INVARIANT(!list.empty(), "E12: only an erasure with records is named in the bucket");
   const set_digest digest = list.digest();
   return {id, window_of(list.first()), window_of(list.last()),
           name_hash(std::to_string(digest.count) + " " + to_hex(digest.sum))};

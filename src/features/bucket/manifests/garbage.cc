@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/base/invariant.h"
 #include "oklog/store/keep_rules.h"
 
 namespace oklog::bucket {
@@ -39,6 +40,7 @@ void add_marked_objects(std::vector<garbage>& found, const stored_day& day,
           marked = std::min(marked, manifest.modified);
       }
     }
+    INVARIANT(entry.state != object_state::live, "B9: a live object is never deleted");
     const duration waited = rules.bucket_now - marked;
     if (entry.state == object_state::expired && waited >= rules.times.hold &&
         rules.is_past(entry.object)) {
@@ -48,6 +50,7 @@ void add_marked_objects(std::vector<garbage>& found, const stored_day& day,
                      (entry.state == object_state::erased && waited >= rules.times.erased_stays());
     if (!due || day.is_orphan(entry)) continue;
     const manifest_entry* successor_object = day.successor_object_of(entry);
+    INVARIANT(successor_object != &entry, "B9: an object is not its own replacement");
     found.push_back({entry.object.key()});
     if (successor_object != nullptr)
       found.back().successor_object = object_ptr(day.named, &successor_object->object);
@@ -62,6 +65,7 @@ std::vector<garbage> garbage_of(const stored_cluster& cluster, const stored_day&
   if (!day.has_manifest() || !day.named) return found;
   add_marked_objects(found, day, rules);
   const bool over = has_nothing_left(day) && is_known_to_be_over(cluster, day.day, rules);
+  INVARIANT(!over || day.objects.empty(), "B5: a day keeps its list while it has objects");
   // Delete the oldest first, so that a replaced manifest never outlives its replacement.
   for (std::size_t i = day.manifests.size(); i-- > 0;) {
     const wall_time replaced_at = day.manifests[i == 0 ? 0 : i - 1].modified;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "oklog/base/invariant.h"
+
 namespace oklog::bucket {
 namespace {
 
@@ -66,6 +68,7 @@ void mark_contained(entries_by_name& entries, const stored_day& day, const manif
     }
     // Keep the object live if marking it as merged would hide some of its `lost_records`.
     if (part->second.object.lost_records > whole->second.object.lost_records) continue;
+    REACHED("an object was replaced by one that contains all its records");
     set_state(part->second, object_state::merged);
     part->second.merged_into = hash;
   }
@@ -120,6 +123,7 @@ void mark_age(manifest_entry& entry, const stored_day& day, const manifest_news&
     if (age == object_age::past) set_state(entry, object_state::expired);
   } else if (age == object_age::young && entry.object.listed &&
              day.seen(entry.object.name) != nullptr) {
+    REACHED("an expired object became live again");
     set_state(entry, object_state::live);
   }
 }
@@ -128,6 +132,34 @@ void accept_losses(manifest_entry& entry, const stored_day& day) {
   if (entry.state != object_state::live) return;
   if (entry.object.lost_records > 0) entry.lost_records_accepted = true;
   if (day.seen(entry.object.name) == nullptr) set_state(entry, object_state::given_up);
+}
+
+// Checks the ways in which an entry may differ from that of the previous list.
+void check_next_manifest(const stored_day& day, const manifest_news& news,
+                         const day_manifest& next) {
+  std::map<object_name, const manifest_entry*> entries;
+  for (const manifest_entry& entry : next.entries) {
+    entries.emplace(entry.object.name, &entry);
+    const manifest_entry* const old = day.entry(entry.object.name);
+    INVARIANT(old == nullptr || entry.object.lost_records >= old->object.lost_records,
+              "B5: a day list never hides lost records");
+    if (old != nullptr && old->state == entry.state) continue;
+    INVARIANT(entry.state != object_state::given_up || news.accept_loss,
+              "B5: only an operator declares an object lost");
+    INVARIANT(entry.state != object_state::expired || news.age(entry.object) == object_age::past,
+              "B10: an object expires only after its retention period");
+    INVARIANT(entry.state != object_state::merged || news.contained.contains(entry.object.name),
+              "B9: an object is replaced only if another one contains its records");
+    INVARIANT(entry.state != object_state::erased || news.erased.contains(entry.object.name),
+              "E15: only an erasure marks an object as erased");
+  }
+  if (!day.named) return;
+  INVARIANT(next.gap >= day.named->gap, "B5: a day list never forgets a gap");
+  for (const manifest_entry& old : day.named->entries) {
+    INVARIANT(entries.contains(old.object.name) ||
+                  (old.state == object_state::merged && day.seen(old.object.name) == nullptr),
+              "B5: a day list keeps the entries of the previous list");
+  }
 }
 
 }  // namespace
@@ -155,6 +187,9 @@ day_manifest next_manifest(const stored_day& day, const manifest_news& news) {
   }
   if (news.accept_loss && next.gap == manifest_gap::open) next.gap = manifest_gap::accepted;
   for (const seen_manifest& manifest : day.manifests) next.replaces.push_back(manifest.hash);
+  REACHED_IF(std::ranges::count_if(day.manifests,
+                                   [](const seen_manifest& list) { return !list.replaced(); }) > 1,
+             "two stores wrote a day list at the same time");
   std::sort(next.replaces.begin(), next.replaces.end());
 
   entries_by_name entries = carry_over(day);
@@ -171,6 +206,7 @@ day_manifest next_manifest(const stored_day& day, const manifest_news& news) {
     if (news.accept_loss) accept_losses(entry, day);
     next.entries.push_back(std::move(entry));
   }
+  if (checks_enabled) check_next_manifest(day, news, next);
   return next;
 }
 

@@ -6,6 +6,7 @@
 #include "features/bucket/erasing/object_check.h"
 #include "features/bucket/weeks/week_builder.h"
 #include "oklog/base/backoff.h"
+#include "oklog/base/invariant.h"
 #include "oklog/base/size_text.h"
 #include "oklog/env/repeat.h"
 
@@ -97,6 +98,7 @@ bool bucket_eraser::note_outcome(const std::string& key, const result<>& outcome
   }
   const error& why = outcome.error();
   if (why.code == errc::cancelled) return false;
+  REACHED("an attempt to erase lines from the bucket failed");
   failure& f = failures_[key];
   if (f.count == 0 && why.code != errc::not_found) {
     context_.env.log.error("cannot remove erased lines from the bucket; retrying",
@@ -135,6 +137,7 @@ env::awaitable<result<>> bucket_eraser::ask_questions(const suspect_object& susp
     if (!e.question || !std::binary_search(wanted.begin(), wanted.end(), e.id)) continue;
     CO_TRY_LET(std::vector<record_key> found,
                co_await bucket::find_late_records(context_.env, reader, suspect.object, e));
+    REACHED_IF(!found.empty(), "an erasure found unlisted lines in an object");
     if (!found.empty()) late[e.id] = std::move(found);
   }
   if (late.empty()) co_return result<>();
@@ -184,6 +187,9 @@ env::awaitable<result<>> bucket_eraser::replace(const suspect_object& suspect) {
   CO_TRY_LET(const std::optional<bucket::object_name> successor_object,
              co_await bucket::rewrite_object(context_.env, context_.client, old, listed, dirs_,
                                              context_.store.log().writes_templates()));
+  INVARIANT(!successor_object || successor_object->where == old.name.where,
+            "E15: an object is replaced by one of the same partition");
+  REACHED_IF(!successor_object, "an erasure removed every line of an object");
   rewritten_.add();
   const std::string successor_key =
       successor_object ? bucket::key_of(old.cluster, *successor_object) : "";

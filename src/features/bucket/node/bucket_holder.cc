@@ -5,6 +5,7 @@
 #include "features/bucket/erasing/object_concern.h"
 #include "features/bucket/node/bucket_visit.h"
 #include "node/coverage/query_floors.h"
+#include "oklog/base/invariant.h"
 #include "oklog/cluster/identity.h"
 #include "oklog/store/context.h"
 
@@ -124,9 +125,12 @@ bucket_findings bucket_holder::find(const bucket_search_request& what) const {
     found.span.since = found.span.on_disks_since;
     return found;
   }
+  REACHED_IF(!fresh, "a query needed the bucket but had no recent listing");
   if (!fresh) found.gaps.add_missing(gap_kind::unreadable, why_unlisted());
   const std::vector<unadopted_objects> unadopted = former_.unadopted();
   found.gaps.add(unadopted_gaps(unadopted, what));
+  INVARIANT(fresh || found.gaps.state == coverage_state::partial,
+            "B6: a result that lacks a recent listing is partial");
   found.contents = own_listing();
   if (!found.contents) return found;
 
@@ -149,6 +153,7 @@ bucket_findings bucket_holder::find(const bucket_search_request& what) const {
   }
   // Gaps in a stale listing are not reported, because they may have been filled since.
   if (!fresh || (all.covered.missing.empty() && all.covered.given_up.empty())) return found;
+  REACHED("a query found a gap in the bucket's day lists");
   wanted.on_disk = [&what](const bucket::stored_object& o) { return is_on_a_disk(o, what); };
   found.gaps.add(found.contents->find(wanted).covered);
   found.gaps.since.reset();
@@ -163,6 +168,7 @@ env::awaitable<void> bucket_holder::await_first_listing(const query& q, std::uin
   if (window >= (in_last_day ? reach.moved_before : reach.disks_from)) co_return;
   // If the bucket has never responded, only the first query waits for it.
   if (waited_in_vain_ && !context_.client.clock()) co_return;
+  REACHED("a query waited for the first listing of the bucket");
   const boot_time until = context_.env.clock.boot() + first_listing_wait;
   bool stopped = false;
   while (!stopped && !context_.index.current() && context_.client.trouble().empty() &&

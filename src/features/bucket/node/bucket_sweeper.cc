@@ -4,6 +4,7 @@
 #include <set>
 
 #include "features/bucket/search/footer.h"
+#include "oklog/base/invariant.h"
 
 namespace oklog::node {
 namespace {
@@ -77,6 +78,8 @@ env::awaitable<result<>> bucket_sweeper::sweep_day(ulid cluster, std::uint64_t d
         continue;
       }
     }
+    INVARIANT(one.key.starts_with(bucket::folder_of(cluster)),
+              "B11: a sweep deletes only objects under the ID of the cluster that it sweeps");
     CO_TRY(co_await remove(one.key, one.key));
   }
   if (found.empty()) co_return result<>();

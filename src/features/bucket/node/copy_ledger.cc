@@ -1,5 +1,7 @@
 #include "features/bucket/node/copy_ledger.h"
 
+#include "oklog/base/invariant.h"
+
 namespace oklog::node {
 namespace {
 
@@ -57,6 +59,11 @@ bool copy_ledger::may_delete(const catalogue_partition& p) const {
   asked_for_[p.where] = clock_.boot();
   if (!has(p)) return false;
   const auto seen = sightings_.find(name_of(p));
+  INVARIANT(index_.fresh() && fault_of(name_of(p)) == object_fault::none,
+            "B3: a partition leaves the disk only if a recent listing has a sound object");
+  INVARIANT(seen == sightings_.end() || !read_after_hold(seen->second) ||
+                clock_.boot() - *seen->second.listed_since >= times_.hold,
+            "B3: a partition leaves the disk only after the hold time");
   return seen != sightings_.end() && read_after_hold(seen->second) &&
          clock_.boot() - *seen->second.footer_read <= times_.hold;
 }
@@ -99,6 +106,7 @@ void copy_ledger::observe(const std::vector<catalogue_partition>& held) {
       seen.listed_since = now;
     }
     const bool vanished = seen.footer_read && !read_lately(name) && !known->object(name);
+    REACHED_IF(vanished, "an object vanished after a store had read its footer");
     if (vanished) note_fault(name, object_fault::gone);
   }
 }
@@ -126,6 +134,7 @@ void copy_ledger::observe_days(const bucket::contents& known) {
 
 void copy_ledger::note_merged(const catalogue_partition& p, const bucket::object_name& name,
                               std::uint64_t lost_records) {
+  INVARIANT(name.where == p.where, "B1: an object holds the lines of one partition");
   merged_[plain_name(p)] = {name, lost_records};
 }
 

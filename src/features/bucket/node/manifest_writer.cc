@@ -4,6 +4,7 @@
 
 #include "features/bucket/manifests/garbage.h"
 #include "features/bucket/search/footer.h"
+#include "oklog/base/invariant.h"
 #include "oklog/loss/report.h"
 
 namespace oklog::node {
@@ -251,6 +252,7 @@ env::awaitable<result<>> manifest_writer::read_footers(const bucket::stored_day&
       news.footers[object.name] = std::move(*read);
       damaged_.erase(key);
     } else if (read.error().code == errc::corruption) {
+      REACHED("the writer of a day list found a damaged object");
       context_.env.log.warn("an object in the bucket is damaged",
                             {{"object", key}, {"err", read.error().what}});
       news.damaged.insert(object.name);
@@ -271,6 +273,8 @@ env::awaitable<result<>> manifest_writer::write(const cluster_plan& plan, std::u
   CO_TRY(co_await read_footers(*day, news));
   const bucket::day_manifest next = bucket::next_manifest(*day, news);
   if (!is_worth_writing(plan, *day, next) && !delays_erasure(*day, context_)) co_return result<>();
+  INVARIANT(next.day == number && next.replaces.size() == day->manifests.size(),
+            "B5: a day list replaces all earlier lists of its day");
   const auto pack = [&] { return bucket::pack_manifest(next); };
   CO_TRY_LET(bucket::packed_manifest packed, co_await env::offload(context_.env.loop, pack));
   const bucket::contents_ptr known = context_.index.current();
@@ -279,6 +283,8 @@ env::awaitable<result<>> manifest_writer::write(const cluster_plan& plan, std::u
   }
   CO_TRY(
       co_await context_.client.put(bucket::key_of(plan.id, packed.name), std::move(packed.bytes)));
+  REACHED_IF(news.gap, "a day list was written in place of a lost one");
+  REACHED_IF(accepted != nullptr, "an operator accepted a loss in the bucket");
   written_.add();
   erased_.note_written(news);
   due_.done(manifest_job(plan.id, number));
@@ -312,6 +318,7 @@ env::awaitable<result<>> manifest_writer::write_due(ulid id, const age_judge& ag
     const bool is_new = !day_now(id, day)->named;
     const result<> written = co_await write(plan, day, nullptr);
     if (written) continue;
+    REACHED("a day list could not be written");
     if (outcome)
       outcome =
           with_context("the daily object list for " + bucket::format_day(day), written.error());

@@ -1,6 +1,7 @@
 #include "features/bucket/node/merge_prover.h"
 
 #include "features/bucket/search/contained.h"
+#include "oklog/base/invariant.h"
 
 namespace oklog::node {
 namespace {
@@ -57,6 +58,8 @@ std::vector<merge_prover::comparison> merge_prover::due_comparisons(
 
 env::awaitable<result<>> merge_prover::compare(comparison what) {
   const partition where = what.whole.where;
+  INVARIANT(what.part.name.where == where && what.part.name != what.whole,
+            "B9: an object is compared with another object of its partition");
   if (name_on_disk(where) != what.whole) co_return result<>();
   const erased_ptr listed = context_.erasures.in_force()->listed;
   const result<bool> held = co_await bucket::is_contained(

@@ -1,6 +1,7 @@
 #include "features/bucket/node/uploader.h"
 
 #include "features/bucket/search/footer.h"
+#include "oklog/base/invariant.h"
 #include "oklog/env/repeat.h"
 
 namespace oklog::node {
@@ -66,6 +67,7 @@ env::awaitable<bool> uploader::read_footers(const upload_work& work, boot_time u
     } else if (*there) {
       note_outcome(name.where, {});
     } else {
+      REACHED("a store found that a listed object was missing or had a bad footer");
       context_.env.log.warn(
           "an object is missing or has an invalid footer, so it will be uploaded again",
           {{"key", object->key()}});
@@ -81,11 +83,14 @@ env::awaitable<bool> uploader::upload_all(const upload_work& work, boot_time unt
     if (stopped || !context_.may_write() || !watch_.writable()) break;
     if (context_.env.clock.boot() >= until) co_return false;
     const auto now_held = context_.store.log().describe(p.where);
+    REACHED_IF(!now_held || !now_held->same_as(p), "a partition changed just before its upload");
     if (!now_held || !now_held->same_as(p) || now_held->damaged != p.damaged) continue;
     const auto done = co_await upload(p);
     note_outcome(p.where, done);
     if (!done) continue;
     changed_days_.insert(bucket::day_of(p.where.window));
+    INVARIANT(backlog_.partitions > 0 && backlog_.bytes >= p.bytes,
+              "an uploaded partition was part of the backlog");
     --backlog_.partitions;
     backlog_.bytes -= p.bytes;
   }
@@ -99,6 +104,7 @@ env::awaitable<result<>> uploader::upload(const catalogue_partition& p) {
   // Check whether another store has uploaded the object, because the listing may be a day old.
   const bucket::object_name expected = ledger_.name_of(p);
   CO_TRY_LET(const bool done_before, co_await is_there(expected, p.bytes));
+  REACHED_IF(done_before, "another store had already uploaded a partition");
   if (done_before) co_return result<>{};
   const env::environment& env = context_.env;
   const std::string& dir = context_.store.options().log.path;
@@ -135,6 +141,8 @@ std::optional<bucket::object_name> uploader::undamaged_object(const partition& w
 }
 
 env::awaitable<result<>> uploader::send(bucket::object_name name, partition_file file) {
+  INVARIANT(name == bucket::name_object(name.where, file.digest, file.labels),
+            "B1: an object's name is computed from its lines");
   const ulid cluster = context_.index.cluster();
   const std::string key = key_of(cluster, name);
   const auto written = co_await context_.client.put(key, *file.file, file.bytes);
@@ -147,6 +155,7 @@ env::awaitable<result<>> uploader::send(bucket::object_name name, partition_file
   const auto back =
       co_await bucket::read_footer(context_.env, context_.client, cluster, name, file.bytes);
   if (!back) {
+    REACHED("an uploaded object could not be read back");
     ledger_.note_fault(name, object_fault::gone);
     co_return with_context("verifying the footer of the uploaded object", back.error());
   }

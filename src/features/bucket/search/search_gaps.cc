@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/base/invariant.h"
 #include "oklog/base/size_text.h"
 
 namespace oklog::bucket {
@@ -32,10 +33,12 @@ std::string gap_sentence(const stored_object& first, const stored_object& last, 
 }  // namespace
 
 void search_gaps::add_unreadable(const object_ptr& object, const error& why) {
+  REACHED_IF(why.code == errc::not_found, "an object was missing when a query read it");
   unreadable_.try_emplace({object->name, object->cluster}, unreadable{object, why});
 }
 
 void search_gaps::add_stop(const id_range& unread, const error& why) {
+  REACHED("a search of the bucket stopped early");
   const std::uint64_t ms = std::clamp((descending() ? unread.max : unread.min).ms(), q_.from.ms(),
                                       std::max(q_.from.ms(), q_.to.ms()));
   if (!stop_ || (descending() ? stop_->ms < ms : ms < stop_->ms)) stop_ = stop{ms, why};

@@ -8,6 +8,7 @@
 #include "features/bucket/weeks/id_part_writer.h"
 #include "features/bucket/weeks/read_week_head.h"
 #include "features/bucket/weeks/week_part_maker.h"
+#include "oklog/base/invariant.h"
 
 namespace oklog::bucket {
 namespace {
@@ -230,6 +231,7 @@ std::vector<std::string> keys_of_week(const stored_week& week) {
 }
 
 env::awaitable<result<checked_week>> check_week(env::environment env, fetcher& from, week_job job) {
+  INVARIANT(job.stored.has_value(), "only a weekly index that exists is checked");
   const stored_week week = job.stored.value_or(stored_week());
   const result<week_head> head = co_await read_week_head(env, from, week);
   if (!head) {

@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "features/bucket/weeks/bit_ranges.h"
+#include "oklog/base/invariant.h"
 
 namespace oklog::bucket {
 namespace {
@@ -32,6 +33,8 @@ week_part_maker::week_part_maker(const week_layout& layout,
 week_part_maker::source_rows week_part_maker::locate(const column_group& group,
                                                      std::uint64_t stripe, std::uint64_t first_row,
                                                      std::uint64_t rows) const {
+  INVARIANT(std::has_single_bit(rows) && first_row % rows == 0,
+            "the rows are a power of two that divides the first row");
   const std::uint64_t filter_bits = std::uint64_t{1} << group.log2_bits;
   const std::uint64_t row = (stripe * layout_.rows() + first_row) % filter_bits;
   const std::uint64_t count = std::min(rows, filter_bits);

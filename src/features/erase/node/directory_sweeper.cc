@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "oklog/base/invariant.h"
 #include "oklog/env/task_group.h"
 #include "oklog/erasure/erasure_set.h"
 #include "oklog/segment/names.h"
@@ -209,6 +210,7 @@ env::awaitable<bool> directory_sweeper::rewrite(const unused_file& file, known_f
     known.retry = env_.clock.boot() + directory_idle_pause;
     co_return false;
   }
+  REACHED("an erasure removed lines from the trash or the quarantine");
   env_.log.info("removed erased lines from a file that is not in use", {{"file", file.path()}});
   known.compared_with.reset();
   known.failure.clear();

@@ -2,6 +2,7 @@
 
 #include "node/cluster/new_formats.h"
 #include "node/cluster/roster_keeper.h"
+#include "oklog/base/invariant.h"
 
 namespace oklog::node {
 
@@ -20,6 +21,7 @@ env::awaitable<void> erasure_confirmer::record(std::vector<ulid> ids) {
   std::vector<erasure> confirmed;
   for (const ulid& id : ids) {
     const erasure_ptr known = keeper_.written()->find(id);
+    INVARIANT(known != nullptr, "E4: a node has saved an erasure before it confirms it");
     if (is_confirmed(*known)) continue;
     confirmed.emplace_back(*known).add_confirmation(std::max(clock_.now(), known->facts.confirmed));
   }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "oklog/base/invariant.h"
+
 namespace oklog::node {
 namespace {
 
@@ -34,6 +36,7 @@ std::string shortfall_of_stores(const cluster::roster& roster, const std::set<ul
     return "this node has not discovered all the stores of its cluster";
   }
   const std::size_t required = std::min<std::size_t>(roster.factor(), stores);
+  REACHED_IF(saving_stores < required, "an erasure had reached too few stores");
   if (saving_stores < required) return saved_on_too_few(saving_stores, required, "stores");
   if (saving_sites.size() < std::min(erasure_sites_required, sites.size())) {
     return "it has been saved in only 1 of 2 required sites";
@@ -51,6 +54,11 @@ erasure_quorum count_erasure_quorum(const cluster::roster& roster, const std::se
   if (quorum.reached() && saved.size() < required) {
     quorum.shortfall = saved_on_too_few(saved.size(), required, "nodes");
   }
+  INVARIANT(!quorum.reached() || std::ranges::any_of(roster.counted(),
+                                                     [&saved](const cluster::store_entry* store) {
+                                                       return saved.contains(store->id);
+                                                     }),
+            "E20: a confirmed erasure has been saved by a store");
   std::set<ulid> nodes = running;
   for (const cluster::store_entry* store : roster.counted()) nodes.insert(store->id);
   for (const auto& [id, ingester] : roster.ingesters()) {

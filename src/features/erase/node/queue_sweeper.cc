@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/base/invariant.h"
 #include "oklog/env/task_group.h"
 
 namespace oklog::node {
@@ -111,6 +112,7 @@ env::awaitable<bool> queue_sweeper::rewrite(const std::string& id, known_file& k
   if (!job) co_return false;
   co_await env::offload(env_.loop, [&job] { job->run(); });
   const bool gone = job->packed;
+  REACHED_IF(gone, "an erasure rewrote a queue file");
   if (!gone) {
     known.failure = "cannot rewrite " + path_of(id) + " (" + job->outcome.error().what +
                     "). Free up disk space, or start a store so that the queue is moved to it";

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "oklog/base/invariant.h"
 #include "oklog/store/segment_rewrite.h"
 
 namespace oklog::node {
@@ -92,6 +93,7 @@ env::awaitable<void> segment_eraser::work_gently(std::function<void()> work) {
 
 void segment_eraser::give_up_for_now(std::map<std::string, boot_time>& failed,
                                      const std::string& segment, const std::string& why) {
+  REACHED("an erasure could not check or rewrite a segment");
   failed[segment] = env_.clock.boot() + eraser_retries_after;
   failures_.add();
   if (!checks_.note_obstacle(segment, why)) return;
@@ -156,6 +158,7 @@ env::awaitable<void> segment_eraser::add_found(std::vector<check_job> jobs) {
       lines += keys.size();
     }
   }
+  REACHED("an erasure found unlisted lines in a segment");
   const result<> added = co_await source_.add(std::move(all));
   if (added) {
     late_lines_.add(static_cast<double>(lines));
@@ -245,6 +248,7 @@ env::awaitable<void> segment_eraser::rewrite_round() {
 
 // Returns false if the rewrite must wait. `segment` is null if a merge has replaced the file.
 env::awaitable<bool> segment_eraser::rewrite(segment_ptr segment) {
+  REACHED_IF(!segment, "a merge replaced a segment that an erasure was about to rewrite");
   if (!segment) co_return true;
   const std::string& file = segment->name;
   const holding_ptr held = checks_.holding(*segment);

@@ -7,6 +7,7 @@
 #include "features/keep/node/rule_document.h"
 #include "features/keep/node/topic_usage.h"
 #include "node/notices.h"
+#include "oklog/base/invariant.h"
 #include "oklog/base/size_text.h"
 #include "oklog/env/state_file.h"
 
@@ -35,6 +36,7 @@ env::awaitable<void> recreate_rules(document_keeper& documents, keep_rules rules
     auto writing = documents.write_own(rule_title(topic), rule_text({topic, time}));
     const result<> written = co_await std::move(writing);
     if (!written) break;  // The error has been logged, and the caller tries again.
+    REACHED("a lost retention rule was recreated");
     log.info("recreated a lost retention rule from keep.json", {{"topic", topic}});
   }
 }

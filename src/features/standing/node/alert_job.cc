@@ -11,6 +11,7 @@
 #include "features/standing/node/replacement_notifier.h"
 #include "oklog/api/saved_question.h"
 #include "oklog/base/error_cause.h"
+#include "oklog/base/invariant.h"
 #include "oklog/document/refusals.h"
 #include "oklog/env/repeat.h"
 #include "oklog/env/task_group.h"
@@ -215,6 +216,7 @@ env::awaitable<void> alert_job::judge() {
   if (shapes_) shapes_->skip_gap(gap_end_);
   const bool remembered = co_await load_state();
   if (!remembered) co_return;
+  REACHED_IF(step_before_ != duration::zero(), "an alert rule restarted because the clock jumped");
   if (counts_ && step_before_ != duration::zero()) counts_->follow_clock_step(step_before_);
   if (erasures_ != nullptr) hide_erased();
   announced_.close_resolved_by_older_version();
@@ -317,6 +319,7 @@ void alert_job::merge_state(const std::vector<std::string>& pieces) {
 env::awaitable<void> alert_job::merge_others_state() {
   const auto pieces = co_await journal_.read_new();
   if (pieces && !pieces->empty()) {
+    REACHED("an alert rule merged the state of a node that ran it at the same time");
     merge_state(*pieces);
     changed_.notify();
   }
@@ -407,6 +410,7 @@ env::awaitable<bool> alert_job::write_changes() {
     journal_trouble_.clear();
     co_return true;
   }
+  REACHED("an alert's state could not be saved");
   if (journal_trouble_.empty()) {
     env_.log.error(
         "cannot save the state of an alert: after a restart notifications may be sent again",

@@ -7,6 +7,7 @@
 #include "features/standing/new_pattern_evaluator.h"
 #include "features/standing/only_topic.h"
 #include "oklog/base/hash.h"
+#include "oklog/base/invariant.h"
 #include "oklog/env/task_group.h"
 #include "oklog/loss/report.h"
 #include "oklog/output/output.h"
@@ -187,6 +188,7 @@ env::awaitable<void> alert_sender::announce() {
     if (cancelled) co_return;
   }
   if (announced_.is_written() && !announced_.has_write_failed()) co_return;
+  REACHED("a notification was sent before its announcement was on disk");
   env_.log.warn(
       "sending a notification that is not on disk, so it may stay unresolved if this node fails",
       {{"alert", who_.name}});
@@ -210,6 +212,9 @@ std::vector<output::notice> alert_sender::notices_for(
   std::vector<output::notice> notices;
   notices.reserve(news.size());
   for (const standing::pending_notice& n : news) {
+    INVARIANT(n.target == target_, "K40: a notification goes only to its own receiver");
+    INVARIANT(n.earlier_since ? !n.fires : evaluator_.find_record(n.about) != nullptr,
+              "A2: a notification is about a known alert, or resolves an earlier one");
     standing::alert_record earlier;
     earlier.since = n.earlier_since.value_or(0);
     earlier.resolved = unix_ms(env_.clock.now());
@@ -232,6 +237,11 @@ env::awaitable<void> alert_sender::send(std::vector<standing::pending_notice> ne
   std::vector<std::string> resolved_keys;
   for (const standing::pending_notice& n : news) {
     starts.push_back(n.earlier_since ? *n.earlier_since : evaluator_.record(n.about).since);
+    INVARIANT(!n.fires || evaluator_.rule().of_shapes() ||
+                  !announced_.open_keys(n, starts.back()).empty(),
+              "A2: a firing alert is announced before it is sent");
+    REACHED_IF(n.earlier_since.has_value(),
+               "a node resolved an alert that it knew only from an announcement");
     if (n.fires) continue;
     std::ranges::move(announced_.open_keys(n, starts.back()), std::back_inserter(resolved_keys));
   }

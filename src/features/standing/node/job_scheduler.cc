@@ -8,6 +8,7 @@
 #include "features/standing/alert_rule.h"
 #include "features/standing/node/old_nodes.h"
 #include "features/standing/only_topic.h"
+#include "oklog/base/invariant.h"
 #include "oklog/base/json.h"
 #include "oklog/env/clock_steps.h"
 #include "oklog/env/env.h"
@@ -124,6 +125,7 @@ env::awaitable<void> job_runner::run(const job_factory& make, const journal_fact
 }
 
 env::awaitable<bool> job_runner::run_once(const job_factory& make, const journal_factory& open) {
+  INVARIANT(!job_, "A4: a node runs only one instance of a job");
   const std::unique_ptr<state_journal> journal = open(of_, is_.born);
   job_ = make(of_.name, is_, *journal);
   if (const duration step = steps_.total(); step != duration::zero()) {
@@ -152,6 +154,7 @@ env::awaitable<bool> job_runner::run_once(const job_factory& make, const journal
     const duration left = stop_by_ ? *stop_by_ - now : duration(std::chrono::hours(1));
     if (!ended) co_await stop_.wait_for(left);
   }
+  REACHED_IF(!ended && stop_by_, "a job did not stop in time and was cancelled");
   if (!ended) task.stop();
   co_await task.join();
   look();
@@ -400,6 +403,7 @@ void job_scheduler::end_unwanted() {
     for (auto& [id, p] : peers_) {
       if (over && !ours) p.ended.erase(at->first);
     }
+    INVARIANT(!over || !run.begun() || run.ended(), "A4: a running job is never forgotten");
     at = over ? runs_.erase(at) : std::next(at);
   }
 }
@@ -410,6 +414,11 @@ void job_scheduler::begin_wanted() {
     std::unique_ptr<job_runner>& run = runs_[of];
     if (!run) run = std::make_unique<job_runner>(env_, of, is, moved_, registry_);
     if (!run->begun() && is_free(of)) {
+      INVARIANT(!draining_ && !members_.hold().on,
+                "K42: no job starts on a node that is stopping or on hold");
+      REACHED_IF(
+          std::ranges::any_of(peers_, [](const auto& p) { return p.second.failed.has_value(); }),
+          "a job started although a running node had not confirmed its end");
       env_.log.info("this node runs a standing query",
                     {{"kind", of.kind}, {"name", of.name}, {"version", format(is.at)}});
       running_.spawn(run->run(kinds_.at(of.kind), open_journal_));
@@ -499,6 +508,7 @@ bool job_scheduler::is_yielded(const document::title& of) {
   if (at == yielded_.end()) return false;
   const cluster::member* const to = members_.find(at->second.to);
   const bool gone = to != nullptr && !in_service(*to);
+  REACHED_IF(gone, "a node went down soon after it had taken over a job");
   if (!gone && env_.clock.boot() - at->second.at < yielded_for) return true;
   yielded_.erase(at);
   return false;
@@ -576,6 +586,7 @@ env::awaitable<std::vector<document::title>> job_scheduler::hand_over(
     if (to != nullptr && can_run_jobs(*to) && !may_run(*to, of)) kept.insert(of);
     if (kept.contains(of) || !comes_before(of, taker, members_.self().id)) continue;
     if (kinds_.contains(of.kind)) yielded_[of] = {taker, now};
+    REACHED_IF(run != runs_.end() && run->second->begun(), "a running job was handed over");
     if (run != runs_.end()) run->second->stop();
   }
   const auto runs = [this, &kept](const document::title& of) {

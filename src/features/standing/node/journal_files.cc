@@ -8,6 +8,7 @@
 #include "features/standing/journal_api.h"
 #include "oklog/base/bytes.h"
 #include "oklog/base/hash.h"
+#include "oklog/base/invariant.h"
 #include "oklog/base/text.h"
 #include "oklog/env/task_group.h"
 
@@ -90,6 +91,7 @@ result<> journal_files::open_file(const old_file& f) {
   // Sync the file, because this store now reports having its entries and will not get them again.
   TRY_LET(auto file, fs_.open_append(path(f.number)));
   TRY(file->sync());
+  REACHED_IF(from.torn() > 0, "a journal ended with an interrupted write");
   // Append only to an intact file, because new data could not be distinguished from a torn write.
   const bool sound = from.damaged() == 0 && from.torn() == 0 && !bytes.empty();
   appendable_ = sound;
@@ -147,6 +149,7 @@ result<> journal_files::begin_file() {
 
 // Writes and syncs the bytes. After a failure the file's contents are unknown, so it is not reused.
 result<> journal_files::write(const std::string& bytes) {
+  INVARIANT(appendable_, "C5: a journal file is not written after a failure");
   appendable_ = false;
   TRY_LET(const auto file, fs_.open_append(path(files_.back().number)));
   TRY(file->append(bytes));
@@ -217,6 +220,8 @@ result<> journal_files::remove() {
 
 // A file that cannot be removed is harmless, because it is simply read along with the others.
 void journal_files::remove_files(std::size_t count) {
+  INVARIANT(count < files_.size(),
+            "C2: journal files are removed only after their replacement exists");
   result<> removed;
   for (; removed && count > 0; --count) {
     removed = fs_.remove(path(files_.front().number));
@@ -304,6 +309,7 @@ env::awaitable<bool> journal_disk::take() {
 
 // Logs failures here, because the caller may be another store, which does not receive the details.
 void journal_disk::give_back(const result<>& outcome) {
+  INVARIANT(busy_, "only the task that uses a journal releases it");
   std::optional<error> failed = journal_.take_left();
   if (!outcome) failed = outcome.error();
   if (failed) {
@@ -338,6 +344,7 @@ env::awaitable<result<>> journal_disk::add(std::vector<checkpoint_entry> pieces,
 }
 
 env::awaitable<result<>> journal_disk::write_waiting() {
+  INVARIANT(busy_, "only one task writes a journal at a time");
   const std::deque<std::shared_ptr<waiting>> all = std::exchange(queue_, {});
   std::vector<checkpoint_entry> pieces;
   for (const auto& w : all)

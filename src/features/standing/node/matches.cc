@@ -6,6 +6,7 @@
 #include "features/standing/only_topic.h"
 #include "oklog/api/list_api.h"
 #include "oklog/base/backoff.h"
+#include "oklog/base/invariant.h"
 #include "oklog/base/window.h"
 #include "oklog/env/repeat.h"
 #include "oklog/loss/report.h"
@@ -47,6 +48,8 @@ matches::matches(env::environment env, reading what, transfer_progress& progress
       live_from_ms_(what_.from_ms) {}
 
 void matches::skip_before(std::uint64_t from_ms, bool held_back) {
+  INVARIANT(!state_.live && state_.reached_ms == 0,
+            "A5: an output's start does not move once it has read lines");
   live_from_ms_ = what_.from_ms = std::max(what_.from_ms, from_ms);
   holds_back_ = held_back;
 }
@@ -179,6 +182,7 @@ void matches::report_expired() {
     const std::uint64_t from = std::max(what_.from_ms, progress_.unread()[i] * window_ms);
     const std::uint64_t to = std::min(what_.to_ms.value_or(ulid::ms_max), cutoffs_[i] * window_ms);
     if (from >= to) continue;
+    REACHED("lines expired before an output had sent them");
     state_.expired = true;
     loss::event missed{.subject = what_.output,
                        .topic = standing::only_topic(what_.name),
@@ -315,6 +319,8 @@ void matches::settle(const part& what, const match_reader::found& found) {
   const bool is_partial =
       bounded() ? found.covered.may_lack_lines() : found.covered.state == coverage_state::partial;
   if (found.at_once && !is_partial) {
+    INVARIANT(found.covered.state != coverage_state::partial,
+              "K45: an hour counts as read only if its result was complete");
     if (what.sealed) progress_.looked_at(what.hour, what.seal, to_.mark());
     if (what.sealed && what.hour < cutoffs_[0] && !found.any &&
         found.covered.state == coverage_state::full)
@@ -324,11 +330,13 @@ void matches::settle(const part& what, const match_reader::found& found) {
     // A slow output may read an hour after it has expired, which report_expired() must still see.
     const auto since =
         static_cast<std::uint64_t>(unix_ms(found.covered.since.value_or(wall_time())));
+    INVARIANT(!unread_.empty(), "A5: the current hour always counts as unread");
     const bool expired = since > std::max(what.from_ms, cutoffs_[1] * window_ms);
     if (!expired && what.hour < *unread_.rbegin()) unread_.erase(what.hour);
     update_unread();
     return;
   }
+  REACHED("an output could not read an hour completely");
   open_hour& o = open_[what.hour];
   o.missing = gap_sentences(found.covered.missing);
   o.not_before = env_.clock.boot();
@@ -381,6 +389,7 @@ env::awaitable<result<>> matches::follow_on(api::records_response& from) {
     if (piece->records) {
       const bool taken = co_await reader_.hand_on(std::move(*piece->records), stream_patience);
       if (!taken) {
+        REACHED("an output fell behind its stream and read from the stores");
         env_.log.info(
             "the output cannot keep up with new lines, so it will read from the stores instead");
         co_return result<>{};

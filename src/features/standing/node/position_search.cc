@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "features/standing/node/matches.h"
+#include "oklog/base/invariant.h"
 #include "oklog/base/window.h"
 
 namespace oklog::node {
@@ -105,6 +106,11 @@ output_plan position_search::plan(const transfer_progress& progress) const {
 
 void position_search::adopt(const output_plan& plan, transfer_progress& progress, loss::event gap) {
   using enum output_plan::mode;
+  INVARIANT(plan.state != waiting || !plan.absent_stores.empty(),
+            "A5: an output waits for its position only while a store is down");
+  REACHED_IF(plan.state == waiting, "an output waited for the store that has its position");
+  REACHED_IF(plan.state == recent, "an output sent recent lines without its position");
+  REACHED_IF(plan.state == lost, "an output's position was lost permanently");
   if (plan.state == lost || plan.state == waiting)
     progress.set_fallback({plan.from_ms, plan.state == lost});
   // A waiting output holds back all lines until the wait ends.

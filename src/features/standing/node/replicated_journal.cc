@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "oklog/base/invariant.h"
 #include "oklog/env/task_group.h"
 
 namespace oklog::node {
@@ -71,6 +72,7 @@ env::awaitable<result<>> replicated_journal::fetch(journal_peer peer) {
 env::awaitable<void> replicated_journal::ask(journal_peer peer) {
   const result<> taken = co_await fetch(peer);
   if (taken) co_return;
+  REACHED("a job started without the journal of a store that was up");
   env_.log.warn(
       "cannot read the state of a standing query from another store",
       {{"name", which_.title.name}, {"store", format(peer.id)}, {"err", taken.error().what}});
@@ -111,6 +113,7 @@ env::awaitable<result<>> replicated_journal::add(std::string bytes) {
   CO_TRY(std::move(written));
   loose_ += size;
   if (given) co_return result<>{};
+  REACHED_IF(to.has_value(), "a journal's replica failed, so another was sought");
   co_return co_await find_replica();
 }
 
@@ -131,6 +134,7 @@ env::awaitable<result<>> replicated_journal::replace(std::string whole, std::str
   one[0].bytes = std::move(whole);
   seen_.add(one[0].id);
   CO_TRY(co_await disk_->add(std::move(one)));
+  INVARIANT(loose_ >= before, "a compaction replaces no more than the journal has");
   loose_ -= before;
   co_return co_await find_replica();
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "oklog/base/invariant.h"
+
 namespace oklog::node {
 namespace {
 
@@ -51,6 +53,7 @@ env::awaitable<bool> transfer_progress::open() {
 }
 
 batch transfer_progress::accept(batch records) {
+  INVARIANT(!shut_, "A5: an output accepts no records while its progress is being compacted");
   std::uint32_t fresh = 0;
   for (const id_run& run : records.runs()) {
     fresh += accepted_.missing(ulid::make(run.ms, run.stream, run.seq), run.count);
@@ -58,6 +61,7 @@ batch transfer_progress::accept(batch records) {
   batch left;
   if (fresh == 0) return left;
   if (fresh < records.records()) {
+    REACHED("an output had already sent part of a batch");
     records.for_each([this, &left](const record_view& r) {
       if (accepted_.add(r.id)) left.add(r);
     });
@@ -133,6 +137,7 @@ env::awaitable<void> transfer_progress::run(const output::batch_sender& to) {
   while (true) {
     // Another node may have run the output at the same time, during a network split.
     auto entries = co_await kept_.read_new();
+    REACHED_IF(entries && !entries->empty(), "two nodes ran an output at the same time");
     if (entries && !entries->empty()) (void)co_await merge(std::move(*entries));
     take_passed_looks(to);
     update_backlog(to);
@@ -162,6 +167,7 @@ env::awaitable<bool> transfer_progress::write_news() {
     trouble_.clear();
     co_return true;
   }
+  REACHED("an output's progress could not be saved");
   if (trouble_.empty()) {
     env_.log.error(
         "cannot save the progress of a managed output, so lines will be sent again after a restart",
