@@ -72,6 +72,9 @@ oklog_histories(sites.more     long 450 --seed 9750009 --count 492 --minutes 10)
 oklog_histories(clients        full 40  --seed 10000001 --count 16 FAIL_ON "checked [a-z ]*: 0")
 oklog_histories(clients.more   long 450 --seed 10000017 --count 484 --minutes 10 FAIL_ON "checked [a-z ]*: 0")
 
+# Within ten minutes, seeds from all ranges must reach nine in ten of the branches that are marked with REACHED.
+oklog_histories(branches long 600 --mix --count 100000 --minutes 10 --branches 90)
+
 # These histories failed once. They run first within their tier, so that CI is least likely to skip them.
 file(STRINGS ${CMAKE_SOURCE_DIR}/tests/testing/history/seeds.txt lines REGEX "^[0-9]")
 list(TRANSFORM lines REPLACE " .*" "")

@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "cmd/simulate/rare_branches.h"
 #include "cmd/simulate/totals.h"
 #include "testing/history/history.h"
 #include "testing/history/reduction.h"
@@ -137,6 +138,7 @@ int run_cluster(const cluster_options& o) {
     std::printf("  time was up: the first %" PRIu64 " of %" PRIu64 " were all run\n", all.left,
                 wanted(o));
   }
+  if (o.branches_percent_min) well &= report_branches(all.branches, *o.branches_percent_min);
   return well && all.failed == 0 ? 0 : 1;
 }
 

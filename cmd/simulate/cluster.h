@@ -1,6 +1,7 @@
 // Whole clusters, many histories one after the other.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,8 @@ struct cluster_options {
   bool twice = false;                // each history again, which must be the same
   bool quiet = false;                // no progress
   bool reduce = false;               // of a failing history: leaves out what it does not need
+  // If set, the rare branches are listed, and at least this percentage of them must be reached.
+  std::optional<unsigned> branches_percent_min;
 };
 
 // Prints progress and a summary, and of a failing history what failed and how to see it again. The

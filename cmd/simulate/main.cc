@@ -12,6 +12,7 @@
 
 #include "cmd/simulate/check.h"
 #include "cmd/simulate/cluster.h"
+#include "cmd/simulate/rare_branches.h"
 #include "cmd/simulate/scenario.h"
 
 namespace {
@@ -69,6 +70,9 @@ void add_flags(CLI::App& app, simulate::cluster_options& o, std::vector<std::str
                    [&o](history::feature_set named) { o.of.without_features = std::move(named); });
   app.add_option("--seeds", o.seeds, "Run exactly these seeds instead of using --seed and --count")
       ->delimiter(',');
+  app.add_option("--branches", o.branches_percent_min,
+                 "List the rare branches, and fail if fewer than this percentage were reached")
+      ->check(CLI::Range(0, 100));
   app.add_option("--jobs", o.jobs, "Number of worker processes")->check(CLI::Range(1, 64));
   app.add_option("--minutes", o.minutes,
                  "Stop starting new simulations after this many minutes; 0 means no limit");
@@ -155,7 +159,13 @@ int main(int argc, char** argv) {
   auto* whole =
       app.add_subcommand("cluster", "Inject faults into simulated clusters and check the results");
   add_flags(*whole, histories, without, seconds);
+  bool mix = false;
+  whole
+      ->add_flag("--mix", mix,
+                 "Take --count seeds from all ranges, beginning --seed seeds into each range")
+      ->excludes("--seeds");
   CLI11_PARSE(app, argc, argv);
+  if (mix) histories.seeds = simulate::mixed_seeds(histories.of.seed, histories.count);
   if (whole->parsed()) return run_histories(histories, without, seconds);
   if (check->parsed()) return simulate::check_gossip();
   return run_gossip(flags);

@@ -125,6 +125,17 @@ void print_figures(const Counters& all, const Figures& figures, bool expected) {
   }
 }
 
+void write_counts(std::ostream& out, const std::map<std::string, std::uint64_t>& counts) {
+  out << ' ' << counts.size();
+  for (const auto& [label, count] : counts) out << ' ' << std::quoted(label) << ' ' << count;
+}
+
+void read_counts(std::istream& in, std::map<std::string, std::uint64_t>& counts) {
+  std::size_t labels = 0;
+  in >> labels;
+  for (std::string label; labels > 0 && in >> std::quoted(label); --labels) in >> counts[label];
+}
+
 }  // namespace
 
 void totals::add(const outcome& o) {
@@ -133,6 +144,7 @@ void totals::add(const outcome& o) {
   one.failed = o.failure.empty() ? 0 : 1;
   one.sum = o;
   one.slowest_quiet = o.until_quiet;
+  one.branches = take_branch_counts();
   add(one);
 }
 
@@ -159,6 +171,7 @@ void totals::add(const totals& other) {
     sum.outputs.*counter += other.sum.outputs.*counter;
   for (const auto& [what, times] : other.sum.faults) sum.faults[what] += times;
   for (const auto& [label, count] : other.sum.tallies) sum.tallies[label] += count;
+  for (const auto& [label, count] : other.branches) branches[label] += count;
 }
 
 std::string totals::line() const {
@@ -176,8 +189,8 @@ std::string totals::line() const {
     const auto at = sum.faults.find(f);
     out << ' ' << (at == sum.faults.end() ? 0 : at->second);
   }
-  out << ' ' << sum.tallies.size();
-  for (const auto& [label, count] : sum.tallies) out << ' ' << std::quoted(label) << ' ' << count;
+  write_counts(out, sum.tallies);
+  write_counts(out, branches);
   return out.str();
 }
 
@@ -202,9 +215,8 @@ bool totals::read(const std::string& line) {
     in >> times;
     if (times > 0) sum.faults[f] = times;
   }
-  std::size_t labels = 0;
-  in >> labels;
-  for (std::string label; labels > 0 && in >> std::quoted(label); --labels) in >> sum.tallies[label];
+  read_counts(in, sum.tallies);
+  read_counts(in, branches);
   return !in.fail();
 }
 
@@ -266,6 +278,7 @@ void totals::print(double real) const {
     std::printf(" %s %" PRIu64, std::string(name(what)).c_str(), times);
   }
   std::printf("\n");
+  print_reached_share(branches);
 }
 
 }  // namespace oklog::simulate

@@ -26,6 +26,7 @@
 #include "testing/history/status_oracle.h"
 #include "testing/history/transfers.h"
 #include "testing/history/trouble.h"
+#include "testing/history/violation_watch.h"
 
 namespace oklog::history {
 namespace {
@@ -124,6 +125,7 @@ class history {
   }
 
   outcome run() {
+    const violation_watch violations(plan_.seed, tell());
     begin();
     if (well() && team_) set_up_alerts();
     if (well()) go_wrong();

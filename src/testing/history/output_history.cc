@@ -8,6 +8,7 @@
 #include "oklog/http/server.h"
 #include "testing/history/fleet.h"
 #include "testing/history/output_oracle.h"
+#include "testing/history/violation_watch.h"
 
 namespace oklog::history {
 namespace {
@@ -401,6 +402,7 @@ void output_history::retire(std::size_t node) {
 }
 
 outcome output_history::run() {
+  const violation_watch violations(plan_.seed, [this](const std::string& text) { wrong(text); });
   tasks_.spawn(serve());
   settle();
   wait(20s);  // The stores need to learn that they can replicate to each other.
