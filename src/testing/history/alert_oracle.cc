@@ -148,8 +148,13 @@ bool alert_oracle::lacks_lines(const notification& sent) const {
 }
 
 bool alert_oracle::is_justified(const notification& sent) const {
+  // The hours recur every day, which matters if time has leapt.
+  constexpr std::int64_t one_day_ms = 86'400'000;
+  const std::int64_t days =
+      rule_.hours ? (sent.since_ms + skew_ms_ - rule_.hours->begin) / one_day_ms : 0;
+  const std::int64_t start_on_first_day_ms = sent.since_ms - days * one_day_ms;
   if (rule_.hours && !overlaps({rule_.hours->begin - skew_ms_, rule_.hours->end + skew_ms_},
-                               {sent.since_ms, sent.since_ms})) {
+                               {start_on_first_day_ms, start_on_first_day_ms})) {
     return false;
   }
   if (sent.is_partial || !sent.problem.empty()) return true;
@@ -158,7 +163,7 @@ bool alert_oracle::is_justified(const notification& sent) const {
   // An alert's start may be moved to the beginning of the rule's hours. It is also never later than
   // the sender's clock, which may be behind the line's timestamp.
   const std::int64_t latest_start_ms = sent.since_ms + skew_ms_;
-  const bool begins_with_hours = rule_.hours && sent.since_ms == rule_.hours->begin;
+  const bool begins_with_hours = rule_.hours && start_on_first_day_ms == rule_.hours->begin;
   const std::int64_t earliest_start_ms =
       sent.since_ms - (begins_with_hours ? rule_.delay_ms + evaluation_margin_ms : 2);
   const time_range_ms searched{earliest_start_ms - rule_.for_ms,

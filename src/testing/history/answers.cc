@@ -287,7 +287,8 @@ result<> check_context(const answer_claim& says, duration asked, std::uint64_t n
   std::vector<ulid> of_other_streams;
   for (const answer_line& l : lines) {
     TRY_LET(const std::uint64_t n, book.identify(l.text));
-    if (book[n].batch != batch) of_other_streams.push_back(l.id);
+    // All lines of agents have the same batch, but a clock that is set back starts a new stream.
+    if (book[n].batch != batch || parted(book[number], book[n])) of_other_streams.push_back(l.id);
     if (book[n].batch != batch && !same_source(book[number], book[n])) {
       return wrong("context of " + shown(book[number]) + " shows another stream's " +
                    shown(book[n]));

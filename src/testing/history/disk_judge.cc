@@ -51,6 +51,12 @@ disk_judge::disk_judge(sim::world& world, fleet& nodes, const plan& p, ledger& b
 }
 
 void disk_judge::watch(std::size_t i) {
+  if (nodes_.older(i) && nodes_.starts(i) == 1) {
+    const cluster::roster* const known = roster_of(i);
+    const auto id = parse_ulid(id_of(nodes_.host(i).stored(), store_dir));
+    const auto* const own = known != nullptr && id ? known->store(*id) : nullptr;
+    if (own == nullptr || !own->admitted) upgraded_unadmitted_.insert(i);
+  }
   nodes_.host(i).disk().watch_names(
       [this, i](const std::string& from, const std::string& to) { on_name(i, from, to); });
 }
@@ -65,10 +71,13 @@ void disk_judge::drop_file(holdings& h, const std::string& name) {
 }
 
 // A store that has lost its disk and reaches nobody may take itself for a new cluster.
+bool disk_judge::may_be_new_cluster() const {
+  return upgraded_unadmitted_ == plan_.older || plan_.keeps || plan_.has(fault::wipe);
+}
+
 void disk_judge::note_columns(std::size_t i, const std::string& name, std::size_t blocks) {
   columnar_blocks_ += blocks;
-  const bool may_be_new = plan_.older.empty() || plan_.keeps || plan_.has(fault::wipe);
-  if (!may_be_new && !nodes_.columns_asked_for()) {
+  if (!may_be_new_cluster() && !nodes_.columns_asked_for()) {
     wrong_("K33: " + name + " of " + text_of(i) + " has columns that nobody asked for");
   }
   check_directory_uses(i, name, "columns");
@@ -76,8 +85,7 @@ void disk_judge::note_columns(std::size_t i, const std::string& name, std::size_
 
 void disk_judge::note_templates(std::size_t i, const std::string& name,
                                 const file_content& content) {
-  const bool may_be_new = plan_.older.empty() || plan_.keeps || plan_.has(fault::wipe);
-  if (!may_be_new && !nodes_.templates_asked_for()) {
+  if (!may_be_new_cluster() && !nodes_.templates_asked_for()) {
     wrong_("K33: " + name + " of " + text_of(i) + " has templates that nobody asked for");
   }
   templates_.blocks += content.template_blocks;

@@ -157,6 +157,7 @@ class disk_judge {
   };
   void drop_file(holdings& h, const std::string& name);
   void note_services(std::size_t i, const std::string& name, const file_content& content);
+  bool may_be_new_cluster() const;
   void note_columns(std::size_t i, const std::string& name, std::size_t blocks);
   void note_templates(std::size_t i, const std::string& name, const file_content& content);
   void check_directory_uses(std::size_t i, const std::string& name, const std::string& what);
@@ -225,6 +226,7 @@ class disk_judge {
   std::map<std::size_t, std::set<std::uint64_t>> lost_with_;  // by ingesters: with earlier disks
   std::set<ulid> left_for_bucket_;  // records that some store has deleted for that reason
   wall_time newest_clock_;
+  std::set<std::size_t> upgraded_unadmitted_;  // These were upgraded before they held any data.
   std::uint64_t commits_ = 0;
   std::uint64_t files_written_ = 0;
   std::uint64_t columnar_blocks_ = 0;

@@ -18,6 +18,11 @@ std::vector<std::uint64_t> plain_lines_in(std::string_view bytes, const ledger& 
   return lines;
 }
 
+// Erasures do not apply to cases. The investigator checks what these files may contain.
+bool belongs_to_case(const std::string& path) {
+  return path.starts_with(store_dir + "/cases/");
+}
+
 }  // namespace
 
 const erased_remains::content& erased_remains::read(const std::string& bytes) {
@@ -36,6 +41,7 @@ erased_remains::files erased_remains::files_with_erased(std::size_t node, const 
   const std::set<ulid>& listed = erasures_.all().at(erasure).first_list;
   const sim::disk& d = nodes_.host(node).stored();
   for (const std::string& path : d.files()) {
+    if (belongs_to_case(path)) continue;
     for (const ulid& id : read(*d.contents(path)).records) {
       if (!listed.contains(id)) continue;
       const sent_line& line = *book_.line_of(id);
@@ -67,6 +73,7 @@ std::string erased_remains::on_disks() {
     if (nodes_.gone(i)) continue;
     const sim::disk& d = nodes_.host(i).stored();
     for (const std::string& path : d.files()) {
+      if (belongs_to_case(path)) continue;
       const std::string what = erased_in(*d.contents(path));
       if (what.empty()) continue;
       return std::string(path).append(" of ").append(text_of(i)).append(" has the erased ") + what;

@@ -84,7 +84,7 @@ class history {
         admin_(world_, nodes_, objects_, questions_, erasures_, remains_, p, out_.erasing, tell()),
         quiet_(world_, nodes_, disks_, objects_, questions_, admin_, p),
         status_(world_, nodes_, disks_, objects_, tell()),
-        transfers_(world_, nodes_, p, book_, tell()),
+        transfers_(world_, nodes_, p, book_, erasures_, tell()),
         drops_(world_, nodes_, p, book_),
         senders_(world_.loop()),
         people_(world_.loop()),
@@ -100,6 +100,11 @@ class history {
       ++out_.demanding.brief_splits;
       reading_.spawn(readers_.query_in_burst());
     };
+    if (p.keeps) {
+      book_.has_expired = [this](const sent_line& line, const ulid& id) {
+        return times_.past_time(line.topic, id.ms());
+      };
+    }
     nodes_.on_leap = [this](duration length) {
       for (std::size_t i = 0; i < agents_.size(); ++i) agents_.host(i).leap_clocks(length);
       if (team_) team_->note_leap();

@@ -70,6 +70,11 @@ result<> ledger::seen(std::uint64_t number, const ulid& id) {
     r.is_only_announced = false;
     return {};
   }
+  const auto has_ended = [&](const auto& r) { return has_expired(l, std::min(r.id, id)); };
+  if (l.ingester == by_agent && has_expired && l.records.size() == l.times_sent &&
+      std::ranges::all_of(l.records, has_ended)) {
+    ++l.times_sent;
+  }
   if (l.records.size() == l.times_sent) {
     return fail(errc::corruption, shown(l.text) + " was sent " + std::to_string(l.times_sent) +
                                       " times and has one record more: " + format(id));

@@ -82,6 +82,9 @@ class ledger {
   bool has_unheard(std::size_t ingester) const { return unheard_.contains(ingester); }
   void kept_by_stranger(std::uint64_t number);
   void heard(std::size_t ingester, duration now);
+  // Returns true if a record has expired. An agent whose block was never acknowledged then gives
+  // its lines new IDs (rule K5). This may be null.
+  std::function<bool(const sent_line&, const ulid&)> has_expired;
   // Error: corruption, where the line has more records than it was sent times.
   result<> seen(std::uint64_t number, const ulid& id);
   // Notes the ID that a sender has given to a line. A drop rule may still discard that record.

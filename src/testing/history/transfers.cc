@@ -4,6 +4,7 @@
 #include "oklog/base/text.h"
 #include "oklog/env/task_group.h"
 #include "testing/history/answers.h"
+#include "testing/history/erasure_judge.h"
 #include "testing/history/load.h"
 
 namespace oklog::history {
@@ -14,17 +15,19 @@ using namespace std::chrono_literals;
 constexpr std::uint16_t hook_port = 80;
 constexpr std::uint64_t hook_body_max = std::uint64_t{64} << 20;
 constexpr duration hook_reply_wait = 20s;
+constexpr duration hook_request_time = 10s;  // A request that began this long ago may still arrive.
 constexpr const char* all_records =
     "/store/query?from=00000000000000000000000000&to=7ZZZZZZZZZZZZZZZZZZZZZZZZZ";
 
 }  // namespace
 
 transfers::transfers(sim::world& world, fleet& nodes, const plan& p, ledger& book,
-                     std::function<void(std::string)> wrong)
+                     const erasure_judge& erasures, std::function<void(std::string)> wrong)
     : world_(world),
       nodes_(nodes),
       plan_(p),
       book_(book),
+      erasures_(erasures),
       wrong_(std::move(wrong)),
       random_(p.seed ^ 0x686f6f6b),
       metrics_(registry_) {
@@ -128,6 +131,7 @@ result<> transfers::note_record(standing_query& q, const ulid& id, std::string_v
   TRY(book_.seen(number, id));
   const std::string shown = "\"" + std::string(text.substr(0, 40)) + "\"";
   if (text.find(q.word) == text.npos) return fail(errc::corruption, shown + " does not match");
+  TRY(check_not_erased(q, id, text));
   ++figures_.given;
   const bool excused = q.unsaid.erase(id) > 0;
   if (!answered) q.unsaid.insert(id);
@@ -137,6 +141,17 @@ result<> transfers::note_record(standing_query& q, const ulid& id, std::string_v
     return fail(errc::corruption, "in a healthy cluster it gave " + shown + " twice");
   }
   return {};
+}
+
+// An output must not send a line once its node has the erasure, even if it read the line earlier.
+result<> transfers::check_not_erased(const standing_query& q, const ulid& id,
+                                     std::string_view text) const {
+  const duration begun = world_.elapsed() - hook_request_time;
+  answer_claim sender;
+  for (std::size_t i = 0; i < nodes_.size(); ++i) {
+    if (nodes_.host(i).ip() == q.sender) sender.knew = erasures_.known_to(i, begun);
+  }
+  return check_hidden(sender, begun, {{id, text}}, book_);
 }
 
 void transfers::begin_again() {

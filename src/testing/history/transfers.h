@@ -17,6 +17,8 @@
 
 namespace oklog::history {
 
+class erasure_judge;
+
 struct giving_figures {
   std::uint64_t given = 0;  // The number of records that all outputs have delivered.
   std::uint64_t again = 0;  // How many of those records were duplicates.
@@ -26,7 +28,7 @@ struct giving_figures {
 class transfers {
  public:
   transfers(sim::world& world, fleet& nodes, const plan& p, ledger& book,
-            std::function<void(std::string)> wrong);
+            const erasure_judge& erasures, std::function<void(std::string)> wrong);
 
   // All three functions run until their task is cancelled.
   env::awaitable<void> serve();
@@ -55,6 +57,7 @@ class transfers {
   // Records a delivery. Returns an error if the delivery violates a guarantee.
   result<> note(standing_query& q, std::string_view body, bool answered);
   result<> note_record(standing_query& q, const ulid& id, std::string_view text, bool answered);
+  result<> check_not_erased(const standing_query& q, const ulid& id, std::string_view text) const;
   env::awaitable<std::string> look();
   std::optional<std::size_t> some_node();
 
@@ -62,6 +65,7 @@ class transfers {
   fleet& nodes_;
   const plan& plan_;
   ledger& book_;
+  const erasure_judge& erasures_;
   std::function<void(std::string)> wrong_;
   prng random_;
   sim::host* host_ = nullptr;  // Null if the simulation has no managed outputs.

@@ -358,9 +358,12 @@ env::awaitable<void> alert_feed::run_evaluation() {
 }
 
 env::awaitable<void> alert_feed::evaluate() {
+  const std::int64_t begun = now();
   if (evaluator_.rule().of_silence()) co_await find_complete();
   if (with_.steps.any() || (!past_given_ && !evaluator_.rule().of_silence())) co_return;
-  evaluator_.pass_time(now(), complete_to_, missing_);
+  // The time that a successful check took must not count as time in which the rule was blind.
+  const bool has_caught_up = complete_to_ >= begun - delay_;
+  evaluator_.pass_time(has_caught_up ? begun : now(), complete_to_, missing_);
   with_.progress.note_evaluated(evaluator_.take_unfired());
   if (!evaluator_.suspected_silent().empty() && env_.clock.boot() >= ask_at_)
     co_await confirm_silence();
