@@ -111,6 +111,9 @@ class disk_judge {
   // everything over, is missed by nobody until they hear that it is back.
   bool heard(std::size_t i);
 
+  // As it is on its disk; nullptr where there is none.
+  const cluster::roster* roster_of(std::size_t i);
+
   // The ids by which others know the node that has this disk.
   std::vector<std::string> member_ids(std::size_t i);
   std::vector<std::string> queue_ids(std::size_t i);  // of its ingester's directory alone
@@ -177,8 +180,6 @@ class disk_judge {
   void note_clocks();
   bool too_old(const sent_line& l);
   bool proved(std::size_t i);
-  // As it is on its disk; nullptr where there is none.
-  const cluster::roster* roster_of(std::size_t i);
   void check_sites(std::size_t i, const std::string& name, const ulid& id);
   unsigned copies_wanted();
   std::set<ulid> queued_beside(std::size_t i, const std::string& name);

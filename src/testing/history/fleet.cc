@@ -279,7 +279,12 @@ env::awaitable<reply> fleet::ask(http::method how, std::string url, duration lim
 }
 
 env::awaitable<reply> fleet::ask(http::client_request what, duration limit) {
-  auto asking = exchange(asker(), std::move(what));
+  return ask_from(*asker_, std::move(what), limit);
+}
+
+env::awaitable<reply> fleet::ask_from(sim::host& client, http::client_request request,
+                                      duration limit) {
+  auto asking = exchange(person(client), std::move(request));
   auto got = co_await env::with_timeout(world_.loop(), limit, "asking", std::move(asking));
   if (!got) co_return reply{};
   co_return std::move(*got);

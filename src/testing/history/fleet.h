@@ -127,6 +127,7 @@ class fleet {
   // Asks from the client's machine, for at most `limit`.
   env::awaitable<reply> ask(http::method how, std::string url, duration limit);
   env::awaitable<reply> ask(http::client_request what, duration limit);
+  env::awaitable<reply> ask_from(sim::host& client, http::client_request request, duration limit);
   // Sends a GET request, and pauses after the response's headers. The client's buffers are so small
   // that the node has to wait for it. REQUIRES: plan::demanding.
   env::awaitable<reply> ask_slowly(std::string url, duration pause, duration limit);
