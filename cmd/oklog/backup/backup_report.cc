@@ -1,7 +1,7 @@
-// Prints the progress and the final report of `oklog backup`.
+#include "cmd/oklog/backup/backup_report.h"
+
 #include <algorithm>
 
-#include "cmd/oklog/backup/backup_run.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/progress.h"
@@ -12,11 +12,10 @@
 namespace oklog::cmd {
 namespace {
 
-constexpr std::size_t backup_missing_max = 100;
 constexpr std::size_t backup_ranges_shown_max = 10;
 
 // Merges consecutive hours into half-open time ranges.
-std::vector<std::pair<wall_time, wall_time>> ranges_of_hours(const hour_set& hours) {
+std::vector<std::pair<wall_time, wall_time>> ranges_of_hours(const backup::hour_set& hours) {
   std::vector<std::pair<wall_time, wall_time>> ranges;
   for (const std::uint64_t hour : hours) {
     const wall_time begin = from_unix_ms(static_cast<std::int64_t>(hour * window_ms));
@@ -26,7 +25,7 @@ std::vector<std::pair<wall_time, wall_time>> ranges_of_hours(const hour_set& hou
   return ranges;
 }
 
-std::string hours_paragraph(std::string_view title, const hour_set& hours) {
+std::string hours_paragraph(std::string_view title, const backup::hour_set& hours) {
   if (hours.empty()) return "";
   const auto ranges = ranges_of_hours(hours);
   const std::size_t shown = std::min(ranges.size(), backup_ranges_shown_max);
@@ -39,7 +38,7 @@ std::string hours_paragraph(std::string_view title, const hour_set& hours) {
          hour_text(ranges.back().second) + " (-json lists them all)\n";
 }
 
-ordered_json hours_as_json(const hour_set& hours) {
+ordered_json hours_as_json(const backup::hour_set& hours) {
   ordered_json list = ordered_json::array();
   for (const auto& [from, to] : ranges_of_hours(hours)) {
     list.push_back({{"from", format_rfc3339(from)}, {"to", format_rfc3339(to)}});
@@ -48,13 +47,13 @@ ordered_json hours_as_json(const hour_set& hours) {
 }
 
 // Lists the problems of this run, followed by the gaps that no admin has accepted.
-std::vector<std::string> problems_of_backup(backup_run& run) {
+std::vector<std::string> problems_of_backup(backup::backup_run& run) {
   std::vector<std::string> all = run.report.missing;
   for (std::string& why : describe_gaps(run.dir.facts().gaps, false)) all.push_back(std::move(why));
   return all;
 }
 
-std::uint64_t bytes_of_backup(backup_run& run) {
+std::uint64_t bytes_of_backup(backup::backup_run& run) {
   std::uint64_t bytes = 0;
   for (const auto& [path, file] : run.dir.files()) bytes += file.bytes;
   return bytes;
@@ -62,39 +61,23 @@ std::uint64_t bytes_of_backup(backup_run& run) {
 
 }  // namespace
 
-void backup_progress::begin(const char* step, std::uint64_t total_bytes) {
-  step_ = step;
-  total_ = total_bytes;
-  done_ = 0;
-  if (stderr_is_terminal() && total_ > 0) show();
+backup::backup_progress printed_backup_progress(const env::clock& clock) {
+  return {
+      [&clock, shown = clock.boot()](const backup::backup_progress& p, bool is_new_step) mutable {
+        const auto interval = std::chrono::milliseconds(stderr_is_terminal() ? 250 : 30'000);
+        const bool is_due =
+            is_new_step ? stderr_is_terminal() && p.total > 0 : clock.boot() - shown >= interval;
+        if (!is_due) return;
+        shown = clock.boot();
+        const std::string text =
+            std::string(p.step) + ": " + bytes_text(p.done) + " of " + bytes_text(p.total);
+        if (stderr_is_terminal()) return show_progress(progress_bar(p.done, p.total) + "  " + text);
+        (void)say("backup", text, exit_done);
+      }};
 }
 
-void backup_progress::advance(std::uint64_t bytes) {
-  using std::chrono::milliseconds;
-  done_ += bytes;
-  if (clock_.boot() - shown_ >= milliseconds(stderr_is_terminal() ? 250 : 30'000)) show();
-}
-
-void backup_progress::show() {
-  shown_ = clock_.boot();
-  const std::string text =
-      std::string(step_) + ": " + bytes_text(done_) + " of " + bytes_text(total_);
-  if (stderr_is_terminal()) return show_progress(progress_bar(done_, total_) + "  " + text);
-  (void)say("backup", text, exit_done);
-}
-
-void backup_run::miss(const std::string& sentence) {
-  std::vector<std::string>& all = report.missing;
-  if (all.size() > backup_missing_max || std::ranges::count(all, sentence) > 0) return;
-  all.push_back(all.size() < backup_missing_max ? sentence : "further problems are not listed");
-}
-
-void backup_run::miss(const backup::node_report& node, const std::string& what, const error& why) {
-  miss("cannot read " + what + " from node " + node.name + ": " + why.what);
-}
-
-std::string backup_report_text(backup_run& run, const std::string& arguments) {
-  const backup_report& report = run.report;
+std::string backup_report_text(backup::backup_run& run, const std::string& arguments) {
+  const backup::backup_report& report = run.report;
   const wall_time complete_to =
       std::chrono::floor<std::chrono::seconds>(run.dir.facts().complete_to);
   const backup::gap_list& gaps = run.dir.facts().gaps;
@@ -138,8 +121,8 @@ std::string backup_report_text(backup_run& run, const std::string& arguments) {
          arguments + "`.\n";
 }
 
-std::string backup_report_json(backup_run& run) {
-  const backup_report& report = run.report;
+std::string backup_report_json(backup::backup_run& run) {
+  const backup::backup_report& report = run.report;
   const wall_time complete_to = run.dir.facts().complete_to;
   ordered_json all{{"directory", run.dir.path()},
                    {"complete", run.dir.facts().is_whole()},

@@ -5,9 +5,10 @@
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/printer.h"
-#include "cmd/oklog/restore/fill_directory.h"
+#include "cmd/oklog/progress.h"
 #include "cmd/oklog/restore/resume.h"
 #include "cmd/oklog/verbs.h"
+#include "features/backup/node/fill_directory.h"
 #include "oklog/base/json.h"
 #include "oklog/cluster/abilities.h"
 #include "oklog/query/terminal.h"
@@ -16,12 +17,13 @@
 namespace oklog::cmd {
 namespace {
 
+constexpr duration restore_progress_every = std::chrono::milliseconds(200);
 constexpr std::array restoring_flags{"store.path", "erasures", "allow-partial"};
 constexpr std::array resuming_flags{
     "store", "token.file", "token.plain",      "tls.ca",
     "yes",   "dry-run",    "old-cluster-gone", "allow-erased-lines"};
 
-std::string restored_json(const restore_options& o, const restore_outcome& done) {
+std::string restored_json(const backup::restore_options& o, const backup::restore_outcome& done) {
   const backup::manifest& contents = done.contents;
   ordered_json out{{"path", o.target},
                    {"cluster", format(done.cluster)},
@@ -38,7 +40,7 @@ std::string restored_json(const restore_options& o, const restore_outcome& done)
   return json_text(out) + "\n";
 }
 
-std::string restored_text(const restore_options& o, const restore_outcome& done) {
+std::string restored_text(const backup::restore_options& o, const backup::restore_outcome& done) {
   const std::size_t files = done.contents.files.size();
   std::string text = "Restored " + with_commas(files) + (files == 1 ? " file (" : " files (") +
                      bytes_text(done.bytes) + ") into " + o.target + " as the new cluster " +
@@ -58,16 +60,23 @@ std::string restored_text(const restore_options& o, const restore_outcome& done)
              "restore resume`.");
 }
 
-int restore_backup(const restore_options& o, bool as_json) {
+int restore_backup(backup::restore_options o, bool as_json) {
   env::real_world world(make_stderr_logger(log_level::warn), 1);
-  const result<restore_outcome> done = fill_directory(world.env(), o);
+  boot_time next_progress{};
+  o.on_progress = [&world, &next_progress](std::uint64_t copied, std::uint64_t total) {
+    const boot_time now = world.env().clock.boot();
+    if (now < next_progress) return;
+    next_progress = now + restore_progress_every;
+    show_progress("Restoring " + progress_bar(copied, total) + " of " + bytes_text(total));
+  };
+  const result<backup::restore_outcome> done = backup::fill_directory(world.env(), o);
   if (!done) return say("restore", done.error().what, exit_failed);
   (void)write_out(as_json ? restored_json(o, *done) : restored_text(o, *done));
   int code = exit_done;
   for (const std::string& path : done->damaged) {
     code = say("restore",
                "warning: " + printable(path) + " is damaged or missing in the backup, so " +
-                   loss_of_file(path),
+                   backup::loss_of_file(path),
                exit_partial);
   }
   if (done->rebuilt) {
@@ -104,7 +113,7 @@ int restore_backup(const restore_options& o, bool as_json) {
 }  // namespace
 
 int run_restore(const std::vector<std::string>& args) {
-  restore_options restoring;
+  backup::restore_options restoring;
   restoring.target = store_config().path;
   resume_options resuming;
   credentials who;

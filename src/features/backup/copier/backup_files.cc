@@ -1,4 +1,4 @@
-#include "cmd/oklog/backup/backup_files.h"
+#include "features/backup/copier/backup_files.h"
 
 #include <algorithm>
 
@@ -8,16 +8,16 @@
 #include "oklog/store/containment.h"
 #include "oklog/store/segment_rewrite.h"
 
-namespace oklog::cmd {
+namespace oklog::backup {
 namespace {
 
 std::string digest_for_manifest(const set_digest& lines) {
   return std::to_string(lines.count) + "-" + to_hex(lines.sum);
 }
 
-void describe_lines(const store_footer& footer, backup::listed_file& file) {
+void describe_lines(const store_footer& footer, listed_file& file) {
   file.digest = digest_for_manifest(footer.digest);
-  if (footer.topics.size() <= backup::gap_topics_max) file.topics = footer.topics;
+  if (footer.topics.size() <= gap_topics_max) file.topics = footer.topics;
 }
 
 std::string unreplaced_unreadable(const std::string& name) {
@@ -69,13 +69,13 @@ result<std::vector<segment_ptr>> backup_files::segments_of(const partition& wher
 
 result<segment_ptr> backup_files::list(segment_ptr segment) {
   if (!segment) return segment;
-  TRY_LET(backup::listed_file file, dir_.describe(segment->name));
+  TRY_LET(listed_file file, dir_.describe(segment->name));
   describe_lines(segment->footer, file);
   dir_.files()[segment->name] = std::move(file);
   return segment;
 }
 
-void backup_files::keep_last_seen(const segment_ptr& made, const backup::listed_file& from) {
+void backup_files::keep_last_seen(const segment_ptr& made, const listed_file& from) {
   if (made) dir_.files().at(made->name).last_seen = from.last_seen;
 }
 
@@ -83,14 +83,14 @@ result<segment_ptr> backup_files::salvage(const std::string& name) {
   auto rebuilt =
       rebuild_store_segment(run_.env.fs, dir_.path(), name, rebuild::readable_blocks,
                             {format(run_.found.nodes.front().id)}, unique(), run_.erased());
-  if (!rebuilt && (backup::is_local(rebuilt.error()) || !backup::is_damage(rebuilt.error()))) {
+  if (!rebuilt && (is_local(rebuilt.error()) || !is_damage(rebuilt.error()))) {
     return rebuilt.error();
   }
   if (!rebuilt || !rebuilt->made.file) return segment_ptr();
   return list(std::make_shared<const store_segment>(std::move(rebuilt->made)));
 }
 
-result<> backup_files::verify(const backup::listed_file& file, bool quick) {
+result<> backup_files::verify(const listed_file& file, bool quick) {
   const error mismatch = fail(errc::corruption, "checksum mismatch");
   const bool is_segment = parse_store_name(file.path).has_value();
   if (quick && is_segment && !file.sha256.empty()) {
@@ -99,10 +99,10 @@ result<> backup_files::verify(const backup::listed_file& file, bool quick) {
     return segment->file_bytes == file.bytes ? result<>{} : mismatch;
   }
   const auto advance = [this](std::size_t bytes) { run_.progress.advance(bytes); };
-  TRY_LET(const backup::listed_file found, dir_.describe(file.path, advance));
+  TRY_LET(const listed_file found, dir_.describe(file.path, advance));
   if (is_segment && file.sha256.empty()) {
-    TRY(backup::check_segment(run_.env.fs, dir_.path(), file.path));
-  } else if (!backup::matches_listed(file.sha256, found.sha256)) {
+    TRY(check_segment(run_.env.fs, dir_.path(), file.path));
+  } else if (!matches_listed(file.sha256, found.sha256)) {
     return mismatch;
   }
   dir_.files().at(file.path).sha256 = found.sha256;
@@ -110,8 +110,8 @@ result<> backup_files::verify(const backup::listed_file& file, bool quick) {
 }
 
 // `why` is the error from reading the file.
-result<> backup_files::replace_damaged(const backup::listed_file& file, const error& why) {
-  if (!backup::is_damage(why)) return why;
+result<> backup_files::replace_damaged(const listed_file& file, const error& why) {
+  if (!is_damage(why)) return why;
   const auto segment = parse_store_name(file.path);
   if (segment && why.code == errc::io) {
     // The error may be temporary, so the file stays until its lines have been copied again.
@@ -136,13 +136,11 @@ result<> backup_files::replace_damaged(const backup::listed_file& file, const er
 }
 
 void backup_files::note_not_copied(const partition& where) {
-  backup::gap lacking = backup::gap_of_partition(where, backup::gap_cause::not_copied);
+  gap lacking = gap_of_partition(where, gap_cause::not_copied);
   lacking.in_cluster = true;
-  backup::gap_list& gaps = dir_.facts().gaps;
+  gap_list& gaps = dir_.facts().gaps;
   // An earlier gap in this partition may be permanent or accepted, so it cannot stand for this one.
-  const auto same = [&](const backup::gap& g) {
-    return g.in_cluster && g.source == lacking.source;
-  };
+  const auto same = [&](const gap& g) { return g.in_cluster && g.source == lacking.source; };
   if (std::ranges::none_of(gaps, same)) gaps.push_back(std::move(lacking));
 }
 
@@ -152,7 +150,7 @@ void backup_files::note_copied(const partition& where, const std::vector<segment
   const std::string prefix = format(where);
   // A store that is unavailable may have other lines in this partition.
   const bool has_every_store = run_.found.missing.empty() && run_.complete_to != wall_time{};
-  std::erase_if(dir_.facts().gaps, [&](const backup::gap& g) {
+  std::erase_if(dir_.facts().gaps, [&](const gap& g) {
     return g.source.starts_with(prefix) &&
            ((g.in_cluster && has_every_store) || g.digest == digest_for_manifest(all));
   });
@@ -165,7 +163,7 @@ void backup_files::note_copied(const partition& where, const std::vector<segment
 
 result<> backup_files::check(bool quick) {
   if (checked_) return {};
-  const backup::backup_directory::file_map listed = dir_.files();
+  const backup_directory::file_map listed = dir_.files();
   TRY_LET(const auto entries, run_.env.fs.list(dir_.path()));
   std::uint64_t total = 0;
   for (const auto& [name, file] : listed) total += file.bytes;
@@ -194,7 +192,7 @@ result<segment_ptr> backup_files::without_erased_lines(const segment_ptr& segmen
   return write_without(run_.env.fs, {dir_.path(), unique()}, segment, std::move(held));
 }
 
-result<> backup_files::erase_from(const backup::listed_file& file) {
+result<> backup_files::erase_from(const listed_file& file) {
   const auto segment = open(file.path);
   if (!segment) return replace_damaged(file, segment.error());
   const auto rest = without_erased_lines(*segment);
@@ -221,7 +219,7 @@ result<> backup_files::erase() {
   for (const std::string& name : names) total += dir_.files().at(name).bytes;
   run_.progress.begin("removing erased lines", total);
   for (const std::string& name : names) {
-    const backup::listed_file file = dir_.files().at(name);
+    const listed_file file = dir_.files().at(name);
     run_.progress.advance(file.bytes);
     TRY(erase_from(file));
     TRY(dir_.commit_to_free_space());
@@ -267,7 +265,7 @@ result<> backup_files::drop_duplicates(const partition& where, std::vector<segme
   return dir_.commit_to_free_space();
 }
 
-void backup_files::note_absent(const store_footer& footer, backup::listed_file& file, bool expired,
+void backup_files::note_absent(const store_footer& footer, listed_file& file, bool expired,
                                bool prune) {
   backup_report& report = run_.report;
   const std::uint64_t hour = footer.partition.window;
@@ -326,7 +324,7 @@ void backup_files::settle_unreadable(const topic_floors& cutoffs, bool prune) {
 }
 
 void backup_files::settle_gaps(const topic_floors& cutoffs, bool prune) {
-  backup::gap_list& gaps = dir_.facts().gaps;
+  gap_list& gaps = dir_.facts().gaps;
   // A lost segment may have been put back, salvaged completely or copied again.
   std::set<std::string> held;
   for (const auto& [name, file] : dir_.files()) {
@@ -335,15 +333,13 @@ void backup_files::settle_gaps(const topic_floors& cutoffs, bool prune) {
       held.insert(file.digest);
     }
   }
-  std::erase_if(gaps, [&held](const backup::gap& g) {
-    return held.contains(g.source) || held.contains(g.digest);
-  });
+  std::erase_if(
+      gaps, [&held](const gap& g) { return held.contains(g.source) || held.contains(g.digest); });
   if (!run_.report.missing.empty()) return;
-  for (backup::gap& g : gaps) {
+  for (gap& g : gaps) {
     // The cluster no longer has this partition, so lines that arrive later cannot fill the gap.
     g.in_cluster = false;
-    if (prune && g.cause == backup::gap_cause::lost_file &&
-        backup::unexpired({g}, cutoffs).empty()) {
+    if (prune && g.cause == gap_cause::lost_file && unexpired({g}, cutoffs).empty()) {
       run_.report.pruned.insert(static_cast<std::uint64_t>(unix_ms(g.from)) / window_ms);
     }
   }
@@ -352,7 +348,7 @@ void backup_files::settle_gaps(const topic_floors& cutoffs, bool prune) {
 
 result<> backup_files::settle(const topic_floors& cutoffs, bool prune) {
   settle_unreadable(cutoffs, prune);
-  for (const backup::bucket_object& object : run_.found.bucket) {
+  for (const bucket_object& object : run_.found.bucket) {
     std::uint64_t& lines = in_bucket_[{object.window, object.shard}];
     lines = std::max(lines, object.lines);
   }
@@ -365,7 +361,7 @@ result<> backup_files::settle(const topic_floors& cutoffs, bool prune) {
   for (const std::string& name : names) {
     TRY_LET(const segment_ptr segment, open(name));
     const store_footer& footer = segment->footer;
-    backup::listed_file& file = dir_.files().at(name);
+    listed_file& file = dir_.files().at(name);
     describe_lines(footer, file);
     const bool expired = has_expired(footer, cutoffs);
     if (file.last_seen) note_absent(footer, file, expired, may_prune);
@@ -386,4 +382,4 @@ result<> backup_files::settle(const topic_floors& cutoffs, bool prune) {
   return {};
 }
 
-}  // namespace oklog::cmd
+}  // namespace oklog::backup

@@ -1,6 +1,6 @@
 // Copies erasures, documents, cases, lists and journals into the backup. Nodes may have different
 // versions of them, so all versions are merged using the same rules as between nodes.
-#include "cmd/oklog/backup/backup_run.h"
+#include "features/backup/copier/backup_run.h"
 #include "features/backup/restored_gaps.h"
 #include "features/cases/node/case_ledger.h"
 #include "features/standing/alert_rule.h"
@@ -10,7 +10,7 @@
 #include "oklog/api/hashed_files_api.h"
 #include "oklog/api/saved_question.h"
 
-namespace oklog::cmd {
+namespace oklog::backup {
 namespace {
 
 constexpr std::string_view backup_journal_head = "oklnote1";
@@ -23,7 +23,7 @@ env::awaitable<result<std::string>> read_for_backup(backup_run& run, ulid node, 
 }
 
 std::string own_file_target(const std::string& path) {
-  return std::string(backup::own_route) + "?file=" + path;
+  return std::string(own_route) + "?file=" + path;
 }
 
 env::awaitable<result<document::document_set>> back_up_documents(backup_run& run) {
@@ -31,7 +31,7 @@ env::awaitable<result<document::document_set>> back_up_documents(backup_run& run
   document::document_set all;
   CO_TRY_LET(const std::string before, run.dir.read(path));
   if (auto known = document::document_set::parse(before)) all = std::move(*known);
-  for (const backup::node_report& node : run.found.nodes) {
+  for (const node_report& node : run.found.nodes) {
     if (node.documents == to_hex(all.digest())) continue;
     const auto text = co_await read_for_backup(run, node.id, own_file_target(path));
     const auto theirs = text ? document::document_set::parse(*text) : text.error();
@@ -50,7 +50,7 @@ env::awaitable<result<>> back_up_hashed_file(backup_run& run, std::string path, 
   const std::string folder = path.substr(0, path.find('/'));
   const std::string hash = path.substr(folder.size() + 1, path.find('.') - folder.size() - 1);
   const std::string target = "/-/" + folder + "/_files?name=" + hash;
-  for (const backup::node_report& node : run.found.nodes) {
+  for (const node_report& node : run.found.nodes) {
     if (!node.has_store) continue;
     const auto bytes = co_await read_for_backup(run, node.id, target);
     if (bytes && api::hashed_name(*bytes) == hash) co_return run.dir.put(path, *bytes);
@@ -96,7 +96,7 @@ env::awaitable<result<>> back_up_journal(backup_run& run, std::string path, api:
   }
   const std::string target = "/standing/_notes/read?kind=" + which.title.kind +
                              "&name=" + which.title.name + "&born=" + format(which.born);
-  for (const backup::node_report& node : run.found.nodes) {
+  for (const node_report& node : run.found.nodes) {
     if (!node.has_store) continue;
     const auto more = co_await read_for_backup(run, node.id, target, journal.known.encode());
     if (more) journal.add(*more);
@@ -135,7 +135,7 @@ env::awaitable<result<>> back_up_job(backup_run& run, const document::document_s
 
 // Copies a file that every store has. Their versions may differ, but the backup needs only one.
 env::awaitable<result<>> back_up_store_file(backup_run& run, std::string path) {
-  for (const backup::node_report& node : run.found.nodes) {
+  for (const node_report& node : run.found.nodes) {
     if (!node.has_store) continue;
     const auto bytes = co_await run.cluster.read(node.id, own_file_target(path));
     if (bytes) co_return run.dir.put(path, *bytes);
@@ -154,7 +154,7 @@ env::awaitable<result<>> back_up_erasures(backup_run& run) {
     if (auto known = decode_erasure(bytes)) more.push_back(std::move(*known));
   }
   run.erasures.merge(std::exchange(more, {}));
-  for (const backup::node_report& node : run.found.nodes) {
+  for (const node_report& node : run.found.nodes) {
     for (const auto& [name, state] : node.erasures) {
       CO_TRY_LET(const ulid id, parse_ulid(name));
       const auto known = run.erasures.index().find(id);
@@ -176,7 +176,7 @@ env::awaitable<result<>> back_up_erasures(backup_run& run) {
 
 env::awaitable<result<>> back_up_configuration(backup_run& run) {
   CO_TRY_LET(const document::document_set all, co_await back_up_documents(run));
-  run.restored_gaps = backup::restored_gaps(all);
+  run.restored_gaps = restored_gaps(all);
   std::set<std::string> needed;
   const node::case_ledger cases = node::read_case_ledger(all);
   if (cases.has_unreadable) run.miss("some cases can only be copied by a newer version of oklog");
@@ -204,4 +204,4 @@ env::awaitable<result<>> back_up_configuration(backup_run& run) {
   co_return co_await back_up_store_file(run, "columns.json");
 }
 
-}  // namespace oklog::cmd
+}  // namespace oklog::backup

@@ -2,6 +2,7 @@
 // either on the event loop or on the thread pool.
 #pragma once
 
+#include <functional>
 #include <set>
 #include <string>
 #include <vector>
@@ -10,7 +11,7 @@
 #include "features/backup/backup_directory.h"
 #include "oklog/erasure/erasure_set.h"
 
-namespace oklog::cmd {
+namespace oklog::backup {
 
 using hour_set = std::set<std::uint64_t>;  // Hours since the Unix epoch.
 
@@ -27,49 +28,57 @@ struct backup_report {
   std::vector<std::string> notes;
 };
 
-// Shows a progress bar on a terminal, and otherwise prints a line every 30 seconds.
-class backup_progress {
- public:
-  explicit backup_progress(const env::clock& clock) : clock_(clock), shown_(clock.boot()) {}
-  void begin(const char* step, std::uint64_t total_bytes);
-  void advance(std::uint64_t bytes);
-  std::uint64_t done() const { return done_; }
+// Counts the bytes that the current step has processed.
+struct backup_progress {
+  void begin(const char* name, std::uint64_t total_bytes) {
+    step = name;
+    total = total_bytes;
+    done = 0;
+    if (on_change) on_change(*this, true);
+  }
+  void advance(std::uint64_t bytes) {
+    done += bytes;
+    if (on_change) on_change(*this, false);
+  }
 
- private:
-  void show();
-
-  const env::clock& clock_;
-  boot_time shown_;
-  const char* step_ = "";
-  std::uint64_t total_ = 0;
-  std::uint64_t done_ = 0;
+  std::function<void(const backup_progress&, bool is_new_step)> on_change = nullptr;
+  const char* step = "";
+  std::uint64_t total = 0;
+  std::uint64_t done = 0;
 };
 
 struct backup_run {
   env::environment env;
-  backup::backup_directory dir;
-  backup::cluster_reader cluster;
-  backup_progress progress;
-  backup::survey found = {};
+  backup_directory dir;
+  cluster_reader cluster;
+  backup_progress progress = {};
+  survey found = {};
   wall_time complete_to = {};  // The backup has all lines up to this time.
   erasure_set erasures = {};
   // The manifest must not be replaced before this is true, because it might omit an erasure.
   bool has_staged_erasures = false;
-  backup::gap_list restored_gaps = {};  // Set if the cluster was restored from a backup with gaps.
+  gap_list restored_gaps = {};  // Set if the cluster was restored from a backup with gaps.
   backup_report report = {};
 
   const erased_records& erased() const { return *erasures.in_force()->listed; }
   // Records that some data was unavailable, which makes the backup incomplete.
   void miss(const std::string& sentence);
-  void miss(const backup::node_report& node, const std::string& what, const error& why);
+  void miss(const node_report& node, const std::string& what, const error& why);
 };
+
+// These are the flags of `oklog backup` that affect a run.
+struct update_options {
+  std::string store = "localhost:7650";  // A run uses this address only in messages.
+  bool prune = false;
+  bool accept_loss = false;
+  bool quick = false;
+};
+
+// Runs all steps. A run that succeeds may still be incomplete, which `run.dir.facts()` then shows.
+env::awaitable<result<>> update_backup(backup_run& run, const update_options& o);
 
 // These functions copy all data other than segments. They fail only if writing the backup fails.
 env::awaitable<result<>> back_up_erasures(backup_run& run);
 env::awaitable<result<>> back_up_configuration(backup_run& run);
 
-// Formats the final report. `arguments` are appended to the commands that it suggests.
-std::string backup_report_text(backup_run& run, const std::string& arguments);
-std::string backup_report_json(backup_run& run);
-
-}  // namespace oklog::cmd
+}  // namespace oklog::backup

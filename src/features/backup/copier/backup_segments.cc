@@ -3,19 +3,19 @@
 // change digests, so they do not cause data to be copied again.
 #include <algorithm>
 
-#include "cmd/oklog/backup/backup_files.h"
+#include "features/backup/copier/backup_files.h"
 #include "oklog/api/catalogue_api.h"
 #include "oklog/cluster/abilities.h"
 #include "oklog/segment/names.h"
 
-namespace oklog::cmd {
+namespace oklog::backup {
 namespace {
 
 // A store may compact a partition during the copy, in which case the copy is retried.
 constexpr unsigned partition_attempts_max = 8;
 
 struct listed_replica {
-  const backup::node_report* node;
+  const node_report* node;
   catalogue_partition held;
 };
 using replicas_by_partition = std::map<partition, std::vector<listed_replica>>;
@@ -62,7 +62,7 @@ class segment_backup {
 env::awaitable<replicas_by_partition> segment_backup::list_replicas(std::string range) {
   replicas_by_partition all;
   const std::string target = "/store/_catalogue" + range;
-  for (const backup::node_report& node : run_.found.nodes) {
+  for (const node_report& node : run_.found.nodes) {
     if (!node.has_store) continue;
     const auto text = co_await run_.cluster.read(node.id, target);
     auto catalogue = text ? api::parse_catalogue(*text) : text.error();
@@ -116,12 +116,12 @@ env::awaitable<result<>> segment_backup::download(partition_backup& p, ulid node
   const std::string temporary = files_.temporary_name(p.where);
   const std::string path = run_.dir.path() + "/" + temporary;
   auto created = run_.env.fs.create(path);
-  if (!created && backup::is_local(created.error())) co_return created.error();
+  if (!created && is_local(created.error())) co_return created.error();
   if (!created) co_return fail(errc::io, created.error().what);
   env::file& file = **created;
-  const backup::cluster_reader::sink write = [&](std::uint64_t offset, std::string_view bytes) {
+  const cluster_reader::sink write = [&](std::uint64_t offset, std::string_view bytes) {
     run_.report.copied_bytes += bytes.size();
-    run_.progress.advance(std::min(bytes.size(), partition_end_ - run_.progress.done()));
+    run_.progress.advance(std::min(bytes.size(), partition_end_ - run_.progress.done));
     const result<> rewound = offset == 0 ? file.truncate(0) : result<>{};
     return rewound ? file.append(bytes) : rewound;
   };
@@ -136,7 +136,7 @@ env::awaitable<result<>> segment_backup::download(partition_backup& p, ulid node
       ++run_.report.copied_segments;
       return {};
     }
-    if (backup::is_local(segment.error())) return segment.error();
+    if (is_local(segment.error())) return segment.error();
     TRY_LET(const segment_ptr readable, files_.salvage(temporary));
     p.use(readable);
     return fail(errc::corruption, s.name + " is damaged: " + segment.error().what);
@@ -156,7 +156,7 @@ env::awaitable<result<>> segment_backup::copy_replica(partition_backup& p,
     if (!p.copies.contains(s.hash)) done = co_await download(p, replica.node->id, s);
     if (done) p.use(p.copies.at(s.hash));
     if (!done) outcome = done;
-    if (!done && (backup::is_local(done.error()) || done.error().code == errc::not_found)) break;
+    if (!done && (is_local(done.error()) || done.error().code == errc::not_found)) break;
   }
   co_return outcome;
 }
@@ -172,7 +172,7 @@ env::awaitable<result<>> segment_backup::copy_partition(partition where,
     for (const listed_replica& replica : replicas) {
       if (p.has(replica.held)) continue;
       const result<> done = co_await copy_replica(p, replica);
-      if (!done && backup::is_local(done.error())) co_return done;
+      if (!done && is_local(done.error())) co_return done;
       if (!done) failed.emplace_back(&replica, done.error());
       if (done && p.copied.empty() && failed.empty()) p.primary = p.current.size();
       if (done) p.copied.push_back(replica.held);
@@ -214,7 +214,7 @@ env::awaitable<result<topic_floors>> segment_backup::copy_all() {
   for (auto& [where, replicas] : all) {
     partition_end_ += replicas.empty() ? 0 : replicas.front().held.bytes;
     CO_TRY(co_await copy_partition(where, std::move(replicas)));
-    run_.progress.advance(partition_end_ - run_.progress.done());
+    run_.progress.advance(partition_end_ - run_.progress.done);
   }
   co_return cutoffs_;
 }
@@ -239,4 +239,4 @@ env::awaitable<result<topic_floors>> back_up_segments(backup_run& run, backup_fi
   co_return co_await copier.copy_all();
 }
 
-}  // namespace oklog::cmd
+}  // namespace oklog::backup

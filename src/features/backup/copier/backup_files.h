@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "cmd/oklog/backup/backup_run.h"
+#include "features/backup/copier/backup_run.h"
 #include "oklog/store/compact.h"
 
-namespace oklog::cmd {
+namespace oklog::backup {
 
 struct cluster_listing {
   topic_floors cutoffs;
@@ -56,19 +56,19 @@ class backup_files {
   std::vector<std::string> segment_names() const;
   result<segment_ptr> open(const std::string& name) const;
   result<segment_ptr> list(segment_ptr segment);
-  result<> verify(const backup::listed_file& file, bool quick);
-  result<> replace_damaged(const backup::listed_file& file, const error& why);
+  result<> verify(const listed_file& file, bool quick);
+  result<> replace_damaged(const listed_file& file, const error& why);
   void settle_unreadable(const topic_floors& cutoffs, bool prune);
   void settle_gaps(const topic_floors& cutoffs, bool prune);
-  result<> erase_from(const backup::listed_file& file);
+  result<> erase_from(const listed_file& file);
   result<segment_ptr> without_erased_lines(const segment_ptr& segment);
-  void keep_last_seen(const segment_ptr& made, const backup::listed_file& from);
-  void note_absent(const store_footer& footer, backup::listed_file& file, bool expired, bool prune);
+  void keep_last_seen(const segment_ptr& made, const listed_file& from);
+  void note_absent(const store_footer& footer, listed_file& file, bool expired, bool prune);
 
   backup_run& run_;
-  backup::backup_directory& dir_;
+  backup_directory& dir_;
   // The unreadable segments whose lines have not been copied again.
-  std::multimap<partition, backup::listed_file> unreadable_;
+  std::multimap<partition, listed_file> unreadable_;
   std::map<partition, std::uint64_t> in_bucket_;  // Line count per partition.
   bool checked_ = false;
 };
@@ -78,4 +78,4 @@ env::awaitable<result<topic_floors>> back_up_segments(backup_run& run, backup_fi
 // Returns nullopt if any store's partitions could not be listed.
 env::awaitable<std::optional<cluster_listing>> list_cluster(backup_run& run, backup_files& files);
 
-}  // namespace oklog::cmd
+}  // namespace oklog::backup

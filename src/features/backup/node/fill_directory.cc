@@ -1,9 +1,8 @@
-#include "cmd/oklog/restore/fill_directory.h"
+#include "features/backup/node/fill_directory.h"
 
 #include <algorithm>
 #include <set>
 
-#include "cmd/oklog/progress.h"
 #include "features/backup/backup_contents.h"
 #include "features/backup/file_names.h"
 #include "features/backup/restored_gaps.h"
@@ -20,14 +19,13 @@
 #include "oklog/segment/names.h"
 #include "oklog/store/erasure_files.h"
 
-namespace oklog::cmd {
+namespace oklog::backup {
 namespace {
 
 constexpr const char* identity_file = "oklog.json";
 constexpr std::uint64_t restored_json_bytes_max = std::uint64_t{256} << 20;
 constexpr std::size_t restore_chunk_bytes = std::size_t{1} << 20;
 constexpr std::size_t restore_page_bytes = 4096;
-constexpr duration restore_progress_every = std::chrono::milliseconds(200);
 
 // `path` is an `erasures` directory, or a data directory or backup that contains one.
 result<std::vector<erasure>> read_newer_erasures(env::filesystem& fs, std::string path) {
@@ -50,17 +48,16 @@ result<std::vector<erasure>> read_newer_erasures(env::filesystem& fs, std::strin
   return all;
 }
 
-backup::gap_list gaps_after_restore(const restore_outcome& done) {
-  const backup::manifest& contents = done.contents;
-  backup::gap_list gaps = contents.gaps;
-  for (const backup::listed_file& file : contents.files) {
+gap_list gaps_after_restore(const restore_outcome& done) {
+  const manifest& contents = done.contents;
+  gap_list gaps = contents.gaps;
+  for (const listed_file& file : contents.files) {
     const auto lost = gap_without(file);
     if (lost && std::ranges::count(done.damaged, file.path) > 0) add_gap(gaps, *lost);
   }
   if (!contents.complete) {
-    add_gap(gaps,
-            {contents.complete_to, contents.taken,
-             done.rebuilt ? backup::gap_cause::lost_manifest : backup::gap_cause::not_copied});
+    add_gap(gaps, {contents.complete_to, contents.taken,
+                   done.rebuilt ? gap_cause::lost_manifest : gap_cause::not_copied});
   }
   return gaps;
 }
@@ -76,10 +73,9 @@ class directory_filler {
   result<> read_backup();
   result<> claim_target();
   result<> copy_all();
-  result<std::string> copy_file(const backup::listed_file& file);
-  result<> accept_damage(const backup::listed_file& file, const std::string& damage);
-  result<std::string> verify(const std::string& path, const backup::listed_file& file,
-                             env::file* copy);
+  result<std::string> copy_file(const listed_file& file);
+  result<> accept_damage(const listed_file& file, const std::string& damage);
+  result<std::string> verify(const std::string& path, const listed_file& file, env::file* copy);
   result<std::size_t> add_erasures(const std::vector<erasure>& more);
   result<> fill();
   result<> write_identity();
@@ -97,7 +93,6 @@ class directory_filler {
   std::unique_ptr<env::file_lock> target_lock_;
   std::uint64_t present_bytes_ = 0;  // Bytes already copied by an earlier attempt.
   std::uint64_t copied_bytes_ = 0;
-  boot_time next_progress_{};
 };
 
 result<restore_outcome> directory_filler::run() {
@@ -125,7 +120,7 @@ result<> directory_filler::fill() {
 result<> directory_filler::read_backup() {
   const error no_backup =
       fail(errc::not_found, options_.backup + " is not a backup, because it has no valid " +
-                                backup::manifest_name + ". Create a backup with `oklog backup`");
+                                manifest_name + ". Create a backup with `oklog backup`");
   // Check this first, because lock() would create a missing path.
   if (const auto facts = fs_.facts_of(options_.backup + "/."); !facts) {
     return facts.error().code == errc::not_found ? no_backup : facts.error();
@@ -138,7 +133,7 @@ result<> directory_filler::read_backup() {
     return fail(errc::busy, "another backup or restore is using " + options_.backup +
                                 ". Try again when it has finished");
   }
-  auto found = backup::read_contents(fs_, options_.backup);
+  auto found = read_contents(fs_, options_.backup);
   if (!found) return found.error().code == errc::not_found ? no_backup : found.error();
   outcome_.contents = std::move(found->listed);
   outcome_.manifest_damage = found->damage;
@@ -151,10 +146,10 @@ result<> directory_filler::read_backup() {
   if (!cluster::keeps_up(cluster::all_formats, outcome_.contents.in_use)) {
     return fail(errc::invalid, "this backup requires a newer version of oklog");
   }
-  for (const backup::listed_file& file : outcome_.contents.files) outcome_.bytes += file.bytes;
+  for (const listed_file& file : outcome_.contents.files) outcome_.bytes += file.bytes;
   // Hash the file itself if possible, so that a restore that version 0.5.0 began can be continued.
   const auto file =
-      env::read_file(fs_, options_.backup + "/" + backup::manifest_name, restored_json_bytes_max);
+      env::read_file(fs_, options_.backup + "/" + manifest_name, restored_json_bytes_max);
   const std::string text = file && found->damage.empty() ? *file : to_json(outcome_.contents);
   marker_ = json_text(ordered_json{{"format", directory_format_hold},
                                    {"kind", restoring_kind},
@@ -196,7 +191,7 @@ result<> directory_filler::claim_target() {
 
 result<> directory_filler::copy_all() {
   std::set<std::string> directories;
-  for (const backup::listed_file& file : outcome_.contents.files) {
+  for (const listed_file& file : outcome_.contents.files) {
     if (file.path == identity_file)
       return fail(errc::corruption, "the backup is invalid because backup.json lists oklog.json");
     const std::string to = in_target(file.path);
@@ -217,9 +212,8 @@ result<> directory_filler::copy_all() {
 }
 
 // Fails unless the restore may continue without the damaged file.
-result<> directory_filler::accept_damage(const backup::listed_file& file,
-                                         const std::string& damage) {
-  if (backup::is_erasure_path(file.path) && !outcome_.contents.erasures_applied) {
+result<> directory_filler::accept_damage(const listed_file& file, const std::string& damage) {
+  if (is_erasure_path(file.path) && !outcome_.contents.erasures_applied) {
     const auto replaces = [&file](const erasure& e) {
       return file.path == "erasures/" + format(e.facts.id) + ".erasure";
     };
@@ -244,7 +238,7 @@ result<> directory_filler::accept_damage(const backup::listed_file& file,
 
 // Copies as much of the file as possible, and returns a description of its damage or an empty
 // string. Fails if the target cannot be written.
-result<std::string> directory_filler::copy_file(const backup::listed_file& file) {
+result<std::string> directory_filler::copy_file(const listed_file& file) {
   const std::string to = in_target(file.path);
   if (const auto earlier = fs_.open_append(to)) {
     TRY_LET(const std::string damage, verify(to, file, nullptr));
@@ -254,9 +248,9 @@ result<std::string> directory_filler::copy_file(const backup::listed_file& file)
     }
     TRY(fs_.remove(to));
   }
-  const std::string from = backup::source_of(fs_, options_.backup, file);
+  const std::string from = source_of(fs_, options_.backup, file);
   if (const auto source = fs_.open_read(from); !source) {
-    if (!backup::is_damage(source.error())) return source.error();
+    if (!is_damage(source.error())) return source.error();
     return source.error().what;
   }
   TRY_LET(const auto copy, fs_.create(to));
@@ -267,8 +261,8 @@ result<std::string> directory_filler::copy_file(const backup::listed_file& file)
 
 // Checks the file at `path`, and returns a description of its damage or an empty string. Also
 // writes the file to `copy` if that is not null, with zeros in place of any unreadable parts.
-result<std::string> directory_filler::verify(const std::string& path,
-                                             const backup::listed_file& file, env::file* copy) {
+result<std::string> directory_filler::verify(const std::string& path, const listed_file& file,
+                                             env::file* copy) {
   TRY_LET(const auto source, fs_.open_read(path));
   access::sha256_stream checksum;
   std::string unreadable;
@@ -293,16 +287,13 @@ result<std::string> directory_filler::verify(const std::string& path,
       TRY(copy->append(bytes));
     }
     offset += size;
-    if (env_.clock.boot() < next_progress_) continue;
-    next_progress_ = env_.clock.boot() + restore_progress_every;
-    const std::uint64_t done = std::min(copied_bytes_ + offset, outcome_.bytes);
-    show_progress("Restoring " + progress_bar(done, outcome_.bytes) + " of " +
-                  bytes_text(outcome_.bytes));
+    if (!options_.on_progress) continue;
+    options_.on_progress(std::min(copied_bytes_ + offset, outcome_.bytes), outcome_.bytes);
   }
   const bool intact =
       file.sha256.empty() && parse_store_name(file.path)
-          ? backup::check_segment(fs_, path.substr(0, path.rfind('/')), file.path).has_value()
-          : backup::matches_listed(file.sha256, access::to_hex(checksum.finish()));
+          ? check_segment(fs_, path.substr(0, path.rfind('/')), file.path).has_value()
+          : matches_listed(file.sha256, access::to_hex(checksum.finish()));
   if (intact) return std::string();
   return unreadable.empty() ? path + " is damaged (its checksum does not match)" : unreadable;
 }
@@ -328,7 +319,7 @@ ulid directory_filler::new_id() {
 
 // oklog.json is written last, because a node can start from the directory once that file is valid.
 result<> directory_filler::write_identity() {
-  const backup::manifest& contents = outcome_.contents;
+  const manifest& contents = outcome_.contents;
   document::document_set documents;
   const auto listed = [](const auto& file) { return file.path == node::documents_name; };
   if (std::ranges::any_of(contents.files, listed) &&
@@ -345,7 +336,7 @@ result<> directory_filler::write_identity() {
   TRY(restore_hold::put_on_hold(documents, record, contents.cluster, new_id()));
   TRY(bucket::delete_id_records(documents, new_id()));
   outcome_.gaps = gaps_after_restore(outcome_);
-  TRY(backup::record_restored_gaps(documents, outcome_.gaps, new_id()));
+  TRY(record_restored_gaps(documents, outcome_.gaps, new_id()));
   TRY(env::write_file(fs_, options_.target, node::documents_name, documents.to_json()));
   const ordered_json cluster{{"id", format(record.cluster)}, {"members", ordered_json::array()}};
   TRY(env::write_file(fs_, options_.target, node::cluster_memory_name, json_text(cluster)));
@@ -361,7 +352,7 @@ std::string loss_of_file(const std::string& path) {
   if (path == node::documents_name) {
     return "the retention rules, alerts, outputs, cases and all other configuration are lost";
   }
-  if (backup::is_erasure_path(path)) {
+  if (is_erasure_path(path)) {
     return "the erased lines are accepted if they are sent again, unless -erasures has this "
            "erasure";
   }
@@ -375,4 +366,4 @@ result<restore_outcome> fill_directory(env::environment env, const restore_optio
   return directory_filler(env, options).run();
 }
 
-}  // namespace oklog::cmd
+}  // namespace oklog::backup
