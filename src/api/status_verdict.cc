@@ -35,6 +35,7 @@ constexpr auto summary_reasons = std::to_array<summary_reason>({
     {"case_", "a case is missing replicas"},
     {"repairing replicated _copies", "some data is under-replicated"},
     {"verifying_replicas", "replicas are being verified"},
+    {"disk_unresponsive", "a disk is not responding"},
     {"disk trash buffer_time topic_grew topic_largest _room", "disk space is running out"},
     {"size_", "the size limit is deleting lines early"},
     {"write_failing", "a disk cannot be written to"},
@@ -149,6 +150,11 @@ bool is_about_full_disk(const notice& n) {
 
 bool is_about_broken_link(const notice& n) {
   return n.code == "peer_unreachable";
+}
+
+// Such a node still returns its status and passes the link probes, but queries time out there.
+bool has_unresponsive_disk(const node_report& r) {
+  return r.status && std::ranges::count(r.status->attention, "disk_unresponsive", &notice::code) > 0;
 }
 
 // Returns the name of the value in which each node lists only what it has seen itself, or "".
@@ -574,6 +580,7 @@ status_verdict verdict_of(node_reports reports) {
   for (const node_report& r : reports) v.nodes.push_back(describe_node(r, reports, worst.missing));
   v.coverage = reported ? name(worst.state) : "unknown";
   if (!nodes_that_are(v, {"unreachable"}).empty()) v.coverage = "partial";
+  if (std::ranges::any_of(reports, has_unresponsive_disk)) v.coverage = "partial";
   count_replicas(reports, worst.missing, v);
   mark_full_disk_symptoms(reports, v);
   set_covered_notices_aside(reports, v);

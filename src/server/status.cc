@@ -35,6 +35,7 @@ constexpr duration queue_patience = std::chrono::minutes(1);
 // A store holds on to segments for as long as its -store.segment-target-age says.
 constexpr duration leased_queue_patience = std::chrono::minutes(15);
 constexpr duration status_check_every = std::chrono::seconds(10);
+constexpr duration disk_wait_reported_after = std::chrono::seconds(15);
 constexpr duration statuses_fresh_for = std::chrono::seconds(2);
 constexpr duration status_answer_wait = std::chrono::seconds(4);
 
@@ -202,6 +203,9 @@ api::node_status status_reporter::now() const {
   s.notes = notes_of(s);
   if (of_.st != nullptr && !s.disks.empty()) {
     add_size_limit_note(of_.st->options().log.retention.retain_bytes, s.disks.back(), s.notes);
+  }
+  if (const duration waited = of_.disk->waiting_for(); waited >= disk_wait_reported_after) {
+    s.attention.push_back(make_notice("disk_unresponsive", {{"time", in_words(waited)}}));
   }
   add_shortage(s);
   add_stalled_queue(s);

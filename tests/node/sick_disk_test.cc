@@ -55,6 +55,20 @@ TEST_CASE(
   CHECK(c.send(0, "after\n"));
 }
 
+TEST_CASE("R11: while a disk hangs, the status does not call query results complete", "[node]") {
+  whole_nodes c(1);
+  c.start_all();
+  const auto summary = [&c] {
+    return nlohmann::json::parse(c.get(0, "/-/status?nodes=1"))["verdict"]["summary"].dump();
+  };
+  c.host(0).set_pool_delay(30s, 30s);
+  c.world.run_for(20s);
+  CHECK_THAT(summary(), Catch::Contains("not responding. Query results may be incomplete."));
+  c.host(0).set_pool_delay(20us, 1ms);
+  c.world.run_for(20s);
+  CHECK_THAT(summary(), Catch::Contains("The node is up and query results are complete."));
+}
+
 TEST_CASE("sick disk: an idle node reports that it is not ready if the disk has no inodes left",
           "[node]") {
   whole_nodes c(1);

@@ -78,6 +78,10 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"write_failing",
      "the ingester cannot write to its disk and keeps retrying. Repair the disk before you restart "
      "this node, because some lines may exist only in memory"},
+    {"disk_unresponsive",
+     "this node has been waiting for its disk for {time}, so it may be unable to store or search "
+     "lines. Check dmesg and the disk's load. Repair the disk before you restart this node, "
+     "because some lines may exist only in memory"},
     {"queue_damaged",
      "{n} {n|segment|segments} in the ingester's queue cannot be read completely. The node's log "
      "has the details. Check the files in {path}/quarantine, then delete them"},

@@ -180,7 +180,14 @@ env::awaitable<disk_watch::room> disk_watch::measure() {
   watched_filesystem& fs = watched_;
   const std::uint64_t reserve = reserve_;
   const auto work = [&paths, &fs, reserve] { return measure_room(fs, paths, reserve); };
-  co_return co_await env::offload(env_.loop, work);
+  measuring_since_ = env_.clock.boot();
+  room found = co_await env::offload(env_.loop, work);
+  measuring_since_.reset();
+  co_return found;
+}
+
+duration disk_watch::waiting_for() const {
+  return measuring_since_ ? env_.clock.boot() - *measuring_since_ : duration::zero();
 }
 
 void disk_watch::note(const room& found) {

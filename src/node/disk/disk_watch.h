@@ -94,6 +94,9 @@ class disk_watch {
   // Looks again now, and then each second until its task is stopped.
   env::awaitable<void> run();
   env::awaitable<void> look();
+  // Returns how long the current measurement has been running. This grows if a disk hangs, either
+  // because the measurement blocks or because other disk operations occupy all threads of the pool.
+  duration waiting_for() const;
   env::event& changed() { return changed_; }
 
  private:
@@ -108,6 +111,7 @@ class disk_watch {
   std::map<std::string, std::function<std::uint64_t()>> kept_;  // by path
   std::map<std::string, fill_forecast> forecasts_;
   space_reclaimer* reclaimer_ = nullptr;
+  std::optional<boot_time> measuring_since_;
   std::string why_;
   env::event changed_;
   gauge full_;

@@ -93,7 +93,7 @@ class history {
         alerting_(world_.loop()) {
     world_.print_logs(print_logs);
     if (p.alerts) team_.emplace(world_, nodes_, late_, p, book_, tell());
-    if (p.combined) status_oracle_.emplace(parts());
+    if (p.combined) status_oracle_.emplace(parts(), load_);
     if (p.changes_rules) rules_oracle_.emplace(parts());
     if (p.cases) investigator_.emplace(parts());
     trouble_.on_declared_down = [this] {
@@ -141,8 +141,10 @@ class history {
     if (well() && plan_.keeps) let_days_pass();
     if (well() && plan_.erases && !plan_.keeps && !plan_.closed) check_nothing_moves();
     if (well() && investigator_) run_to_end(investigator_->settle(), "checking the cases");
+    if (well() && status_oracle_) run_status_incident();
     if (well()) live_on();
     if (well() && plan_.fire) burn_and_adopt();
+    if (well() && status_oracle_) run_to_end(status_oracle_->settle(), "checking the status");
     if (well() && !agents_.stop_all()) wrong("a forwarder did not stop in order");
     if (well() && !nodes_.stop_all()) wrong("a node did not stop in order");
     return summary();
@@ -184,7 +186,8 @@ class history {
   void fill_archive();
   void grow_lone_node();
   void check_cluster_id(const std::string& expected);
-  void run_to_end(env::awaitable<void> task, const std::string& name);
+  void run_to_end(env::awaitable<void> task, const std::string& name,
+                  duration limit = quiet_patience);
   void set_up_alerts();
   void check_alerts();
   void go_wrong();
@@ -200,6 +203,7 @@ class history {
   void obey_all();
   void give_all();
   void check_nothing_moves();
+  void run_status_incident();
   void live_on();
   env::awaitable<void> check_stream(std::size_t node, std::vector<std::uint64_t> lines);
   env::awaitable<void> send_all(std::vector<std::vector<std::uint64_t>> batches,
@@ -311,11 +315,11 @@ void history::check_cluster_id(const std::string& expected) {
   }
 }
 
-void history::run_to_end(env::awaitable<void> task, const std::string& name) {
+void history::run_to_end(env::awaitable<void> task, const std::string& name, duration limit) {
   env::task_group running(world_.loop());
   running.spawn(std::move(task));
   const auto ended = [&running] { return running.size() == 0; };
-  if (!run_until(ended, quiet_patience)) wrong(name + " did not finish");
+  if (!run_until(ended, limit)) wrong(name + " did not finish");
   running.stop();
   world_.run_until(ended, 1min);
 }
@@ -455,8 +459,13 @@ void history::calm_down() {
   let_the_hour_end();
   hear_of_losses();
   disks_.take_damaged_away();
-  operator_.begin_accepting_losses();
-  quiet_.forget(trouble_.lost_members());
+  if (status_oracle_) status_oracle_->begin_accepting_losses();
+  if (status_oracle_ && plan_.runs_remedies) {
+    quiet_.begin_again();  // The commands that the status prints must be enough.
+  } else {
+    operator_.begin_accepting_losses();
+    quiet_.forget(trouble_.lost_members());
+  }
   quiet_.end_drains(trouble_.drained());
   book_.release_lost();
   const duration healed = world_.elapsed();
@@ -533,6 +542,11 @@ void history::check_nothing_moves() {
     if (disks_.files_written() == before) return;
   }
   wrong("E7: the stores of a quiet cluster go on writing files");
+}
+
+// The incident and the recovery from it each have their own time limit.
+void history::run_status_incident() {
+  run_to_end(status_oracle_->run_incident(), "the incident", 2 * quiet_patience);
 }
 
 void history::give_all() {

@@ -1,4 +1,4 @@
-// Checks that the status reports every problem, and no problem that has ended.
+// Checks that the status reports every problem, and no problem that has ended (rule R11).
 #pragma once
 
 #include <memory>
@@ -8,17 +8,23 @@
 
 namespace oklog::history {
 
+class load;
+
 class status_oracle {
  public:
-  explicit status_oracle(const participants& parts);
+  status_oracle(const participants& parts, load& senders);
   ~status_oracle();
 
   // Runs from the first fault until the task is cancelled at the end of the history.
   env::awaitable<void> run();
   // Call this when the last fault has ended.
   void heal();
-  // Makes the final checks. Call this once the cluster has finished its repairs.
+  // Call this before an operator may accept losses in the bucket.
+  void begin_accepting_losses();
+  // Waits for the status to be OK on every node. Call this once the cluster has finished its repairs.
   env::awaitable<void> settle();
+  // Causes one more long fault in the healthy cluster, and waits for the status to be OK again.
+  env::awaitable<void> run_incident();
 
  private:
   class state;

@@ -21,6 +21,7 @@ export const noticesZh: Record<string, string> = {
   retention_shortened: "-store.segment-retain 已从 {from} 缩短为 {to}，部分已存日志将提前过期。如属误操作，请改回原值，并在 -store.segment-purge 到期前恢复 *.trashed 文件",
   size_limit_too_high: "-store.segment-retain-size（{limit}）不起作用，因为 {path} 所在磁盘会先写满。扣除文件系统和 -disk.reserve 保留的空间后，即使没有其他文件，也最多只能使用 {usable}。请调低该限制",
   write_failing: "磁盘拒绝写入，节点正在重试；请先修复磁盘再重启节点，因为部分日志可能只在内存中",
+  disk_unresponsive: "此节点已等待磁盘 {time}，可能无法存储或搜索日志。请检查 dmesg 和磁盘负载；请先修复磁盘再重启节点，因为部分日志可能只在内存中",
   queue_damaged: "接收队列中有 {n} 个文件无法完整读取（名称见节点日志）；请检查文件的属主和权限，并查看 {path}/quarantine，处理完后删除其中的文件",
   segments_missing: "节点停止期间有 {n} 个数据文件消失；请停止节点，将文件放回 {path} 后再启动；如已丢失，请删除 {path}/quarantine/missing-segments",
   segments_deleted: "其他程序从 {path} 删除了 {n} 个数据文件，其中可能有部分日志的唯一副本。请勿重启本节点，它只有在持续运行时才能读取并恢复这些文件。请停止该程序，并确保该目录可写且有剩余空间；详情见节点日志",
