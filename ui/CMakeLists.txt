@@ -21,7 +21,7 @@ add_custom_command(
 add_library(oklog_ui STATIC ${ui_assets})
 target_link_libraries(oklog_ui PUBLIC oklog_flags)
 
-if(OKLOG_UNIT_TESTS)
+if(OKLOG_UNIT_TESTS AND NOT OKLOG_SANITIZE STREQUAL thread)
   oklog_test(ui oklog_ui)
   target_compile_definitions(ui_test PRIVATE OKLOG_UI_DIST="${CMAKE_CURRENT_SOURCE_DIR}/dist")
 endif()

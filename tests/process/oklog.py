@@ -32,7 +32,7 @@ PORTS = range(23000, 27000)  # These are below the ephemeral range, from which t
 def sanitized():
     """Whether the binary is a debug one, whose memory and speed mean nothing."""
     with open(BIN, "rb") as f:
-        return b"__asan_init" in f.read()
+        return re.search(rb"__[at]san_init", f.read()) is not None
 
 
 def peak_kib(process):

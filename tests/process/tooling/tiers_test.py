@@ -67,8 +67,8 @@ class Tiers(unittest.TestCase):
         self.assertCountEqual(self.words_in("ran"), ["plain", "lint", "full"])
         self.assertEqual(self.words_in("installed"), ["test", "lint", "full"])
 
-    def test_the_all_flag_runs_every_tier_in_both_build_trees(self):
-        self.check("scripts/test --all", True, "10 passed, 0 failed, 0 skipped")
+    def test_the_all_flag_runs_every_tier_in_all_three_build_trees(self):
+        self.check("scripts/test --all", True, "15 passed, 0 failed, 0 skipped")
 
     def test_the_real_tier_installs_its_programs_and_runs_only_its_own_tests(self):
         self.check("scripts/test --only real", True, "1 passed, 0 failed, 0 skipped")
