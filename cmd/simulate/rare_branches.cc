@@ -5,7 +5,8 @@
 #include <iterator>
 
 #include "oklog/base/invariant.h"
-#include "testing/history/plan.h"
+#include "testing/history/aimed_faults.h"
+#include "testing/history/features.h"
 
 namespace oklog::simulate {
 namespace {
@@ -29,7 +30,8 @@ constexpr std::uint64_t range_starts[] = {0,
                                           9'500'000,
                                           9'750'000,
                                           10'000'000,
-                                          history::first_combined_seed};
+                                          history::first_combined_seed,
+                                          history::first_aimed_seed};
 
 std::size_t count_reached(const branch_counts& counts) {
   return static_cast<std::size_t>(
@@ -66,7 +68,7 @@ bool report_branches(const branch_counts& counts, unsigned percent_min) {
   return false;
 }
 
-// Every other seed comes from the last range, because its histories vary the most.
+// Every other seed comes from the last range, because its faults are aimed at rare branches.
 std::vector<std::uint64_t> mixed_seeds(std::uint64_t offset, std::uint64_t count) {
   constexpr std::uint64_t bounded_ranges = std::size(range_starts) - 1;
   std::vector<std::uint64_t> seeds;
@@ -74,7 +76,7 @@ std::vector<std::uint64_t> mixed_seeds(std::uint64_t offset, std::uint64_t count
     const std::uint64_t range = turn % bounded_ranges;
     const std::uint64_t size = range_starts[range + 1] - range_starts[range];
     seeds.push_back(range_starts[range] + (offset + turn / bounded_ranges) % size);
-    seeds.push_back(history::first_combined_seed + offset + turn);
+    seeds.push_back(history::first_aimed_seed + offset + turn);
   }
   seeds.resize(count);
   return seeds;

@@ -4,6 +4,7 @@
 #include <cstdio>
 
 #include "oklog/base/prng.h"
+#include "testing/history/aimed_faults.h"
 
 namespace oklog::history {
 namespace {
@@ -658,6 +659,7 @@ plan draw_combined_plan(const plan_options& o) {
   add_demanding_faults(p);
   add_alert_faults(p);
   add_rule_faults(p);
+  add_aimed_faults(p);
   draw_events(p);
   number_events(p, o);
   return p;
