@@ -35,7 +35,7 @@ function(oklog_test folder)
   list(TRANSFORM patterns REPLACE ".+" "${CMAKE_SOURCE_DIR}/tests/\\0/*_test.cc")
   file(GLOB sources CONFIGURE_DEPENDS ${patterns})
   add_executable(${name}_test ${sources} ${CMAKE_SOURCE_DIR}/tests/enable_checks.cc)
-  target_link_libraries(${name}_test PRIVATE Catch2::Catch2WithMain ${T_UNPARSED_ARGUMENTS})
+  target_link_libraries(${name}_test PRIVATE Catch2::Catch2WithMain oklog_base ${T_UNPARSED_ARGUMENTS})
   set_target_properties(${name}_test PROPERTIES UNITY_BUILD_BATCH_SIZE 16)  # a test costs more than a source
   oklog_precompiled(${name}_test _tests)
   target_compile_options(${name}_test PRIVATE ${OKLOG_TEST_OPTIONS})

@@ -39,6 +39,12 @@ oklog_add_test(cluster.short.10000001
                COMMAND simulate cluster --no-progress --seed 10000001 --count 4 --nodes 3 --seconds 30
                PROPERTIES PROCESSORS 2)
 
+# Each of these seeds has other features.
+foreach(seed 11000001 11500001)
+  oklog_add_test(cluster.short.${seed} COMMAND simulate cluster --no-progress --seed ${seed} --count 3 --nodes 3 --seconds 30
+                 PROPERTIES PROCESSORS 2)
+endforeach()
+
 # The full tier runs a fixed number of histories, so that its result does not depend on the machine's speed.
 # The long tier continues each range for as many histories as fit into --minutes, and prints how many those were.
 oklog_histories(histories      full 60  --seed 1 --count 60 --seconds 60)
@@ -71,6 +77,10 @@ oklog_histories(sites          full 20  --seed 9750001 --count 8 FAIL_ON "site-w
 oklog_histories(sites.more     long 450 --seed 9750009 --count 492 --minutes 10)
 oklog_histories(clients        full 40  --seed 10000001 --count 16 FAIL_ON "checked [a-z ]*: 0")
 oklog_histories(clients.more   long 450 --seed 10000017 --count 484 --minutes 10 FAIL_ON "checked [a-z ]*: 0")
+oklog_histories(combined       full 60  --seed 11000001 --count 20)
+oklog_histories(combined.more  long 600 --seed 11000021 --count 980 --minutes 15)
+oklog_histories(aimed          full 40  --seed 11500001 --count 12)
+oklog_histories(rules          full 20  --seed 11000001 --count 12 --features rules,remedies FAIL_ON "restored backups: 0")
 
 # Within ten minutes, seeds from all ranges must reach nine in ten of the branches that are marked with REACHED.
 oklog_histories(branches long 600 --mix --count 100000 --minutes 10 --branches 90)
