@@ -71,9 +71,6 @@ void print_failure(const cluster_options& o, const history::plan_options& of, co
   std::fflush(stdout);
 }
 
-bool fails(const history::plan& p) {
-  return !run_history(p).failure.empty();
-}
 
 outcome run_one(const cluster_options& o, const history::plan_options& of) {
   const history::plan p = draw_plan(of);
@@ -106,7 +103,10 @@ totals run_share(const cluster_options& o, unsigned worker) {
     const outcome out = run_one(o, of);
     share.add(out);
     if (!out.failure.empty() && o.reduce) {
-      const history::plan_options less = history::reduce(of, fails);
+      const auto fails_alike = [&out](const history::plan& p) {
+        return history::is_same_failure(run_history(p).failure, out.failure);
+      };
+      const history::plan_options less = history::reduce(of, fails_alike);
       std::printf("  reduced: %s\n", command(o, less).c_str());
     }
     if (o.quiet || worker != 0 || passed(told) < 5) continue;

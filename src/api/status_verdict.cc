@@ -152,9 +152,12 @@ bool is_about_broken_link(const notice& n) {
   return n.code == "peer_unreachable";
 }
 
-// Such a node still returns its status and passes the link probes, but queries time out there.
-bool has_unresponsive_disk(const node_report& r) {
-  return r.status && std::ranges::count(r.status->attention, "disk_unresponsive", &notice::code) > 0;
+// Such a node expects complete results, because it has all its data, but it cannot read that data.
+bool has_failing_reads(const node_report& r) {
+  const auto is_about_reads = [](const notice& n) {
+    return n.code == "disk_unresponsive" || n.code == "bucket_reads_failing";
+  };
+  return r.status && std::ranges::any_of(r.status->attention, is_about_reads);
 }
 
 // Returns the name of the value in which each node lists only what it has seen itself, or "".
@@ -580,7 +583,7 @@ status_verdict verdict_of(node_reports reports) {
   for (const node_report& r : reports) v.nodes.push_back(describe_node(r, reports, worst.missing));
   v.coverage = reported ? name(worst.state) : "unknown";
   if (!nodes_that_are(v, {"unreachable"}).empty()) v.coverage = "partial";
-  if (std::ranges::any_of(reports, has_unresponsive_disk)) v.coverage = "partial";
+  if (std::ranges::any_of(reports, has_failing_reads)) v.coverage = "partial";
   count_replicas(reports, worst.missing, v);
   mark_full_disk_symptoms(reports, v);
   set_covered_notices_aside(reports, v);

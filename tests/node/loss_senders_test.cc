@@ -303,7 +303,8 @@ const loss_scenario flood = on_a_node("datagrams_dropped", 100, [](receiving_nod
 
 const loss_scenario busy_admin = on_a_node("audit_dropped", 5, [](receiving_node& n) {
   n.start_with_shop();
-  for (int i = 0; i < 1005; ++i) n.post("/-/forget?id=" + std::to_string(i), "", admin);
+  // These requests are invalid, so the lower limit for refusals applies.
+  for (int i = 0; i < 105; ++i) n.post("/-/forget?id=" + std::to_string(i), "", admin);
 });
 
 }  // namespace

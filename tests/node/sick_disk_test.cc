@@ -69,6 +69,25 @@ TEST_CASE("R11: while a disk hangs, the status does not call query results compl
   CHECK_THAT(summary(), Catch::Contains("The node is up and query results are complete."));
 }
 
+TEST_CASE("R11: the status reports a write that hangs, even if other disk operations succeed",
+          "[node]") {
+  whole_nodes c(1);
+  c.start_all();
+  const auto reports_disk = [&c] {
+    return c.get(0, "/-/status").find("disk_unresponsive") != std::string::npos;
+  };
+  // The free space is measured once a second, and the first line takes about 50 ms to be written.
+  c.world.run_for(500ms);
+  c.host(0).set_pool_delay(60s, 60s);
+  c.post(0, "/ingest?ack=fast", "a line\n");
+  c.world.run_for(100ms);
+  c.host(0).set_pool_delay(20us, 1ms);
+  c.world.run_for(20s);
+  CHECK(reports_disk());
+  c.world.run_for(45s);
+  CHECK_FALSE(reports_disk());
+}
+
 TEST_CASE("sick disk: an idle node reports that it is not ready if the disk has no inodes left",
           "[node]") {
   whole_nodes c(1);

@@ -179,15 +179,20 @@ env::awaitable<disk_watch::room> disk_watch::measure() {
   const std::vector<data_path> paths = paths_;
   watched_filesystem& fs = watched_;
   const std::uint64_t reserve = reserve_;
-  const auto work = [&paths, &fs, reserve] { return measure_room(fs, paths, reserve); };
-  measuring_since_ = env_.clock.boot();
-  room found = co_await env::offload(env_.loop, work);
-  measuring_since_.reset();
+  room found;
+  const std::function<void()> work = [&] { found = measure_room(fs, paths, reserve); };
+  co_await run_short_job(work);
   co_return found;
 }
 
+env::awaitable<void> disk_watch::run_short_job(std::function<void()> job) {
+  const auto start = job_starts_.insert(env_.clock.boot());
+  co_await env::offload(env_.loop, job);
+  job_starts_.erase(start);
+}
+
 duration disk_watch::waiting_for() const {
-  return measuring_since_ ? env_.clock.boot() - *measuring_since_ : duration::zero();
+  return job_starts_.empty() ? duration::zero() : env_.clock.boot() - *job_starts_.begin();
 }
 
 void disk_watch::note(const room& found) {

@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -94,8 +95,9 @@ class disk_watch {
   // Looks again now, and then each second until its task is stopped.
   env::awaitable<void> run();
   env::awaitable<void> look();
-  // Returns how long the current measurement has been running. This grows if a disk hangs, either
-  // because the measurement blocks or because other disk operations occupy all threads of the pool.
+  // Runs disk operations on the pool that should take at most a few seconds.
+  env::awaitable<void> run_short_job(std::function<void()> job);
+  // Returns how long the oldest unfinished short job has been running, which grows if a disk hangs.
   duration waiting_for() const;
   env::event& changed() { return changed_; }
 
@@ -111,7 +113,7 @@ class disk_watch {
   std::map<std::string, std::function<std::uint64_t()>> kept_;  // by path
   std::map<std::string, fill_forecast> forecasts_;
   space_reclaimer* reclaimer_ = nullptr;
-  std::optional<boot_time> measuring_since_;
+  std::multiset<boot_time> job_starts_;
   std::string why_;
   env::event changed_;
   gauge full_;

@@ -67,6 +67,12 @@ class sealing {
   std::unique_ptr<env::alarm> alarm_;
 };
 
+// A disk that hangs often still reports its free space, so the queue's own jobs are timed too.
+template <class Job>
+env::awaitable<void> run_on_disk(disk_watch& disk, Job& job) {
+  return disk.run_short_job([&job] { job.run(); });
+}
+
 // One write, if one is due. False where there was nothing to do or it failed.
 env::awaitable<bool> write_once(ingester& in, bool everything) {
   const env::environment& env = in.environment();
@@ -74,7 +80,7 @@ env::awaitable<bool> write_once(ingester& in, bool everything) {
   if (!job) co_return false;
   {
     const sealing meanwhile(in);
-    co_await env::offload(env.loop, [&job] { job->run(); });
+    co_await run_on_disk(in.disk(), *job);
   }
   const auto done = in.log().end_write(std::move(*job), env.clock.boot());
   in.progress().notify();
@@ -85,7 +91,7 @@ env::awaitable<bool> flush_once(ingester& in, bool everything) {
   const env::environment& env = in.environment();
   auto job = in.log().begin_flush(env.clock.boot(), everything);
   if (!job) co_return false;
-  co_await env::offload(env.loop, [&job] { job->run(); });
+  co_await run_on_disk(in.disk(), *job);
   const auto done = in.log().end_flush(std::move(*job), env.clock.boot());
   in.flushed().notify();
   in.arrived().notify();  // a full segment had held the writer back
@@ -393,7 +399,7 @@ env::awaitable<result<ingest::claim>> ingester::next(std::optional<std::uint32_t
   while (true) {
     auto job = log_->begin_next(env_.clock.boot(), shard);
     if (job) {
-      co_await env::offload(env_.loop, [&job] { job->run(); });
+      co_await run_on_disk(disk_, *job);
       co_return log_->end_next(std::move(*job));
     }
     const duration left = until - env_.clock.boot();
@@ -430,7 +436,7 @@ env::awaitable<result<api::ingest_service::content>> ingester::read(std::string 
   answer.what = begun.what;
   answer.awaited = begun.awaited;
   if (begun.job) {
-    co_await env::offload(env_.loop, [&begun] { begun.job->run(); });
+    co_await run_on_disk(disk_, *begun.job);
     auto read = log_->end_read(std::move(*begun.job));
     if (!read) co_return read.error();
     answer.of = std::move(*read);
@@ -526,7 +532,7 @@ env::awaitable<result<ingest::decision>> ingester::commit(std::string id, hash12
   const bool all_copies = distinct(std::move(stores)) >= shortage_of(members_.all()).wanted;
   auto begun = log_->begin_commit(id, hash, damaged, all_copies);
   if (begun.job) {
-    co_await env::offload(env_.loop, [&begun] { begun.job->run(); });
+    co_await run_on_disk(disk_, *begun.job);
     (void)log_->end_move(std::move(*begun.job));  // logged there; committed all the same
     progress_.notify();
     committed_.notify();
@@ -537,7 +543,7 @@ env::awaitable<result<ingest::decision>> ingester::commit(std::string id, hash12
 env::awaitable<result<ingest::decision>> ingester::failed(std::string id) {
   auto begun = log_->begin_failed(id);
   if (begun.job) {
-    co_await env::offload(env_.loop, [&begun] { begun.job->run(); });
+    co_await run_on_disk(disk_, *begun.job);
     (void)log_->end_move(std::move(*begun.job));  // logged there; others may have it all the same
     flushed_.notify();
   }
@@ -560,13 +566,13 @@ env::awaitable<void> ingester::look_aside() {
 
 env::awaitable<void> ingester::tidy() {
   if (auto job = log_->begin_expire(env_.clock.boot())) {
-    co_await env::offload(env_.loop, [&job] { job->run(); });
+    co_await run_on_disk(disk_, *job);
     (void)log_->end_move(std::move(*job));  // logged and counted there
     flushed_.notify();
   }
   const bool may_pack = !draining_ && !disk_.full();
   if (auto job = may_pack ? log_->begin_pack(env_.clock.boot()) : std::nullopt) {
-    co_await env::offload(env_.loop, [&job] { job->run(); });
+    co_await run_on_disk(disk_, *job);
     log_->end_pack(std::move(*job), env_.clock.boot());
     flushed_.notify();
   }

@@ -161,6 +161,7 @@ class ingester final : public api::ingest_service {
 
   ingest::ingest_log& log() { return *log_; }
   ingest::ingest_metrics& metrics() { return metrics_; }
+  disk_watch& disk() { return disk_; }
   // Whether it has ever known two stores at once.
   bool met_stores() const { return met_.several(); }
   const env::environment& environment() const { return env_; }

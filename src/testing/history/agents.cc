@@ -231,6 +231,12 @@ void agents::start_machine(machine& m) {
   m.host->start();
   m.off = false;
   start_process(m);
+  if (plan_.managed) tasks_.spawn(check_inputs_after_start(m));
+}
+
+env::awaitable<void> agents::check_inputs_after_start(machine& m) {
+  co_await world_.loop().sleep(std::chrono::milliseconds(500));
+  (void)is_followed(m);
 }
 
 void agents::heal() {
@@ -261,10 +267,16 @@ void agents::write_some(machine& m, prng& random) {
   append(m.host->stored(), extra_name, some_lines(m, random, false));
 }
 
-// An agent makes no completeness claims about files that it is not configured to read.
+// An agent makes no completeness claims about files that it is not configured to read. It also
+// stops reading a new input, and reports this, if it dies several times during that input's trial.
 bool agents::is_followed(machine& m) {
-  if (!plan_.managed || m.told) return true;
-  m.told = m.host->stored().contents(memory_path).value_or("").find(log_name) != std::string::npos;
+  if (!plan_.managed) return true;
+  const std::string memory = m.host->stored().contents(memory_path).value_or("");
+  if (memory.find("the agent crashed") != std::string::npos) {
+    m.written.clear();
+    return false;
+  }
+  m.told = m.told || memory.find(log_name) != std::string::npos;
   return m.told;
 }
 

@@ -80,6 +80,7 @@ class agents {
   };
   static env::awaitable<void> live(std::shared_ptr<life> l);
   void start_machine(machine& m);
+  env::awaitable<void> check_inputs_after_start(machine& m);
   void start_process(machine& m);
   void start_managed(machine& m, node::forward_config config);
   void begin_life(machine& m, node::forward_config config, std::unique_ptr<input::input> from);

@@ -12,6 +12,7 @@ using namespace std::chrono_literals;
 
 const std::string backup_path = "/backup";
 constexpr duration restored_start_patience = 30s;
+constexpr duration peers_expected_for = 5s;
 
 env::awaitable<void> run_restored_node(node::process& process) {
   (void)co_await process.run();
@@ -183,6 +184,8 @@ env::awaitable<void> backup_drills::restore() {
     co_await parts_.world.loop().sleep(200ms);
     cancelled = co_await env::is_cancelled();
   }
+  // A node that has -peer flags reports partial results until it stops expecting their erasures.
+  if (parts_.settings.erases) co_await parts_.world.loop().sleep(peers_expected_for);
   if (violation.empty()) {
     violation = co_await check_restored_node(http::url_of(host_.ip() + ":7650", ""));
   }

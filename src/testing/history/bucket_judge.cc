@@ -236,10 +236,16 @@ wall_time bucket_judge::birth() const {
 
 void bucket_judge::on_request(const sim::s3_request& request) {
   std::size_t node = 0;
-  while (nodes_.host(node).ip() != request.from && nodes_.host(node).ip6() != request.from) ++node;
+  while (node < nodes_.size() && nodes_.host(node).ip() != request.from &&
+         nodes_.host(node).ip6() != request.from) {
+    ++node;
+  }
   nodes_.bucket().requests().clear();
   ++figures_.requests;
   if (request.method != "PUT" && request.method != "DELETE") return;
+  if (node == nodes_.size()) {
+    return wrong_("K42: a restored node sends " + request.method + " " + request.key);
+  }
   world_.trace(request.method + " " + request.key);
   nodes_.bucket().host().env().log.info(request.method,
                                         {{"key", request.key}, {"by", text_of(node)}});

@@ -24,15 +24,21 @@ void keeping_trouble::apply(const fault_event& e, bool on) {
   const auto pick = [&e](std::initializer_list<duration> choices) {
     return *(choices.begin() + e.amount % choices.size());
   };
+  // Always skew the same node, because the cluster would trust several wrong clocks that agree.
+  const std::size_t skewed_node = plan_.seed % plan_.roles.size();
   if (e.what == fault::rules) return person_.change_rule(e.where, e.amount);
   if (e.what == fault::leap) {
     objects_.add_neighbour();
+    // A restarted node that reaches no other store eventually trusts its own clock (rule R8).
+    if (plan_.combined && nodes_.starts(skewed_node) != starts_when_skewed_) {
+      set_clock_error(nodes_.host(skewed_node), 0s);
+    }
     return nodes_.leap(pick({70min, 3h, 7h, 13h, 25h, 30h, 50h, 80h}));
   }
   if (e.what == fault::clock_ahead) {
     const duration error = pick({40 * 24h, 365 * 24h});
-    // Always skew the same node, because the cluster would trust several wrong clocks that agree.
-    return set_clock_error(nodes_.host(plan_.seed % plan_.roles.size()), on ? error : 0s);
+    starts_when_skewed_ = nodes_.starts(skewed_node);
+    return set_clock_error(nodes_.host(skewed_node), on ? error : 0s);
   }
   sim::s3_faults& faults = nodes_.bucket().faults();
   const double share = on ? static_cast<double>(1 + e.amount % 9) / 10 : 0;

@@ -31,6 +31,7 @@ class keeping_trouble {
   keeping_operator& person_;
   const plan& plan_;
   std::map<std::string, duration> clock_errors_;  // Keyed by host.
+  unsigned starts_when_skewed_ = 0;
   bool healed_ = false;
 };
 

@@ -215,6 +215,8 @@ env::awaitable<void> on_call_team::read_reports(std::size_t node) {
     if (!code.starts_with("alert_") && code != "pattern_lines_late") continue;
     note_report(text_in(entry, "subject"), entry);
   }
+  // In a closed cluster, this request adds to the audit log, so the stores would never be idle.
+  if (plan_.closed && healed_at_ && !is_settling_) co_return;
   const reply listed =
       co_await nodes_.ask(http::method::get, nodes_.url(node, "/standing"), report_interval);
   const json all = parse_json(listed.body);
@@ -275,6 +277,7 @@ std::string on_call_team::unended_alert() const {
 }
 
 env::awaitable<void> on_call_team::settle() {
+  is_settling_ = true;
   json resume;
   resume["paused"] = false;
   for (const simulated_rule& rule : rules_) {

@@ -73,7 +73,9 @@ env::awaitable<void> status_judge::check_queue(std::size_t node) {
   const std::string stuck = stuck_segment(node);
   if (stuck.empty()) co_return;
   const auto all = co_await ask_all();
-  if (std::ranges::none_of(all, tells_of_anything) && stuck_segment(node) == stuck) {
+  const bool is_unreported = std::ranges::none_of(all, tells_of_anything);
+  if (is_unreported) co_await world_.loop().sleep(queue_drains_within);
+  if (is_unreported && stuck_segment(node) == stuck) {
     wrong_("R11: the segment " + stuck + " of " + text_of(node) + " has waited for " +
            format_duration(stuck_after) + ", and the status says that all is well");
   }

@@ -12,6 +12,10 @@
 
 namespace oklog::history {
 
+// The status is OK as soon as a stalled queue moves again. Its oldest segment must then leave within
+// this time.
+inline constexpr duration queue_drains_within = std::chrono::seconds(10);
+
 class status_judge {
  public:
   status_judge(sim::world& world, fleet& nodes, disk_judge& disks, bucket_judge& objects,

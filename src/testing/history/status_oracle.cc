@@ -5,6 +5,7 @@
 #include "oklog/env/repeat.h"
 #include "testing/history/quiet.h"
 #include "testing/history/status_incidents.h"
+#include "testing/history/status_judge.h"
 
 namespace oklog::history {
 namespace {
@@ -69,7 +70,8 @@ class status_oracle::state {
   env::awaitable<void> watch_queries(std::size_t node);
   env::awaitable<void> check_lines();
   env::awaitable<void> check_condition(std::string label, duration limit,
-                                       std::function<std::string()> describe);
+                                       std::function<std::string()> describe,
+                                       duration ends_within = {});
   std::string describe_queue(std::size_t node) const;
   env::awaitable<std::string> find_problem();
   duration now() const { return parts.world.elapsed(); }
@@ -108,10 +110,12 @@ env::awaitable<status_oracle::state::probe_result> status_oracle::state::probe(s
                          std::string(http::find(r.trailers, "X-Oklog-Summary").value_or(""))};
 }
 
-// The status is wrong only if the queries right before and right after it are both partial.
+// The status is wrong only if the queries right before and right after it are both partial. A node
+// needs a few seconds to confirm a new cause, so this must happen at two consecutive checks.
 env::awaitable<void> status_oracle::state::watch_queries(std::size_t node) {
   lasting_condition partial;
   std::string claim;  // The status that has just called the results complete, if any.
+  bool was_wrong = false;
   while (true) {
     if (claim.empty()) co_await parts.world.loop().sleep(status_check_interval);
     // In a closed cluster, each query adds to the audit log, so the stores would never be idle.
@@ -123,8 +127,12 @@ env::awaitable<void> status_oracle::state::watch_queries(std::size_t node) {
     if (cancelled) co_return;
     partial.update(result.is_partial ? std::to_string(parts.nodes.starts(node)) : "", now());
     const std::string earlier_claim = std::exchange(claim, "");
-    if (!partial.has_lasted(partial_reported_within, now())) continue;
+    if (!partial.has_lasted(partial_reported_within, now())) {
+      was_wrong = false;
+      continue;
+    }
     if (!earlier_claim.empty()) {
+      if (!std::exchange(was_wrong, true)) continue;
       parts.fail("R11: the queries of " + text_of(node) + " have been partial for " +
                  format_duration(partial_reported_within) + ", but its status says " +
                  earlier_claim + " The last summary was " + result.summary);
@@ -133,6 +141,7 @@ env::awaitable<void> status_oracle::state::watch_queries(std::size_t node) {
     if (!reading) continue;
     ++parts.tallies["status checks during partial results"];
     if (calls_results_complete(*reading)) claim = reading->text();
+    was_wrong &= !claim.empty();
   }
 }
 
@@ -159,13 +168,15 @@ env::awaitable<void> status_oracle::state::check_lines() {
   for (std::size_t node = 0; node < parts.nodes.size(); ++node) {
     const std::function<std::string()> queue = [this, node] { return describe_queue(node); };
     std::string label = "a stalled queue/" + text_of(node);
-    co_await check_condition(std::move(label), queue_reported_within, queue);
+    co_await check_condition(std::move(label), queue_reported_within, queue, queue_drains_within);
   }
 }
 
-// Once the condition has lasted for `limit`, the status of every node must report a problem.
+// Once the condition has lasted for `limit`, the status of every node must report a problem, unless
+// the condition ends within `ends_within`.
 env::awaitable<void> status_oracle::state::check_condition(std::string label, duration limit,
-                                                           std::function<std::string()> describe) {
+                                                           std::function<std::string()> describe,
+                                                           duration ends_within) {
   lasting_condition& condition = conditions_[label];
   condition.update(describe(), now());
   for (std::size_t node = 0; node < parts.nodes.size(); ++node) {
@@ -175,6 +186,9 @@ env::awaitable<void> status_oracle::state::check_condition(std::string label, du
     if (!reading || !condition.has_lasted(limit, now())) continue;
     ++parts.tallies["status checks during " + label.substr(0, label.find('/'))];
     if (!reading->problems.empty()) continue;
+    co_await parts.world.loop().sleep(ends_within);
+    condition.update(describe(), now());
+    if (!condition.has_lasted(limit, now())) continue;
     parts.fail("R11: " + condition.description() + " for " + format_duration(limit) +
                ", but the status of " + text_of(node) + " says " + reading->text());
   }

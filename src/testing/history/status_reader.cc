@@ -94,6 +94,8 @@ bool status_reader::is_caused_by_setup(const api::status_problem& problem) const
   if (code == "tokens_unencrypted") return settings.closed;  // The simulated clients do not use TLS.
   if (code == "factors_differ") return settings.factors_differ;
   if (code == "drained") return parts_.convergence.has_drained_store();
+  // These announce a shorter retention period that an admin has asked for, until it takes effect.
+  if (code.starts_with("keep_deletes_objects")) return settings.has(fault::rules);
   if (code == "clock_jumped") return settings.has(fault::clock_ahead);
   const bool is_about_clock = code == "clock_ahead" || code == "clock_behind" ||
                               (code == "not_ready" && problem.text.find("clock") != code.npos);

@@ -417,7 +417,9 @@ class Clusters(BackupCase):
         self.assertIn(b"admin", refused.stderr)
         done = run(admin, "backup", self.dir)
         self.assertEqual(done.returncode, 0, (done.stdout, done.stderr))
-        self.assertIn("/-/backup", self.command("query", "-files", self.dir, "-topic", "oklog-audit"))
+        # A request is audited when it ends, so a backup contains the entries of the previous run.
+        self.assertEqual(run(admin, "backup", self.dir).returncode, 0)
+        self.assertRegex(self.command("query", "-files", self.dir, "-topic", "oklog-audit"), r'/-/backup.*"who":"admin".*"status":200')
 
 
 @unittest.skipUnless(os.environ.get("OKLOG_RELEASED"), "OKLOG_RELEASED does not name an older binary")

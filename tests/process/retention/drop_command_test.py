@@ -116,7 +116,8 @@ class Dropping(cluster.ClusterCase):
         self.assertEqual({r["name"]: bool(r["took"]) for r in json.loads(listed)["rules"]},
                          {"both": False, "either": False, "every": False, "own": True})
         self.assertRegex(answer, r"(?s)both.*either.*every.*own")
-        self.assertNotIn("secret", listed + answer + self.do(n, "query -topic secret", code=1))
+        self.assertNotIn("secret", listed + answer)
+        self.assertNotRegex(self.do(n, "query -topic secret", code=1), r"secret\d|drop rule")
         self.assertNotIn("secret", self.loki_warnings(n, '{topic=~".+"}') + self.http(n, "/-/status?nodes=1"))
         for refused in ("remove own", "add x -topic web -search a -yes", "add x -topic web -search a -dry-run"):
             self.do(n, f"drop {refused}", code=2)

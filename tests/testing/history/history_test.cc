@@ -150,6 +150,13 @@ TEST_CASE("history: a reduction keeps only the features, limits and events that 
   CHECK(reduced.events.size() == 1);
 }
 
+TEST_CASE("history: a reduction does not accept the failure of another check", "[history]") {
+  const std::string failure = "R7: n0 removes 01K.flushed, and with it 01M, which is not too old";
+  CHECK(is_same_failure(failure, "R7: n2 removes 02A.flushed, and with it 03B, which is not"));
+  CHECK_FALSE(is_same_failure(failure, "R2: n0 removes 01K.flushed, and with it 01M"));
+  CHECK_FALSE(is_same_failure(failure, ""));
+}
+
 TEST_CASE("history: a kind of fault that is left out changes nothing about the others",
           "[history]") {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {

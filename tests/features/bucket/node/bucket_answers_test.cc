@@ -551,6 +551,7 @@ TEST_CASE("bucket: an unresponsive bucket delays only the first search, and by a
   CHECK(first.lines.size() == 20);
   CHECK(c.says(0, "searches cannot read from the bucket s3://logs/prod"));
   CHECK(c.says(0, "has sent nothing for 4s"));
+  CHECK_THAT(c.get(0, "/-/status?nodes=1"), Catch::Contains("Query results may be incomplete."));
   for (int round = 0; round < 12; ++round) {
     const old_answer later = c.ask_all(0);
     CHECK(later.took < std::chrono::milliseconds(200));
