@@ -79,7 +79,7 @@ TEST_CASE("R11: the status reports a write that hangs, even if other disk operat
   // The free space is measured once a second, and the first line takes about 50 ms to be written.
   c.world.run_for(500ms);
   c.host(0).set_pool_delay(60s, 60s);
-  c.post(0, "/ingest?ack=fast", "a line\n");
+  c.post(0, "/ingest/lines?ack=fast", "a line\n");
   c.world.run_for(100ms);
   c.host(0).set_pool_delay(20us, 1ms);
   c.world.run_for(20s);

@@ -58,7 +58,8 @@ std::string agent_claims::broken_by(std::size_t machine, const coverage& says,
     if (book_.may_be_erased(line) || book_.may_be_dropped(w.line)) continue;
     return "an answer claims all of " + host + " up to " + format_rfc3339(*until) +
            ", and lacks \"" + line.text.substr(0, 30) + "\", written at " +
-           format_rfc3339(from_unix_ms(w.ms));
+           format_rfc3339(from_unix_ms(w.ms)) +
+           (line.records.empty() ? "" : " and stored as " + format(line.records.back().id));
   }
   return "";
 }

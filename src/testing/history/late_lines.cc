@@ -72,7 +72,10 @@ env::awaitable<result<>> late_lines::send_block(std::size_t ingester, late_block
   CO_TRY(co_await hear_until(*connection, talk, [&talk] { return talk.welcomed(); }));
 
   const auto right_ms = static_cast<std::uint64_t>(unix_ms(nodes_.now()));
-  const std::uint64_t ms = (plan_.keeps ? right_ms : talk.host()->time_ms) - b.age_ms;
+  const std::uint64_t host_ms = talk.host()->time_ms;
+  // Alert rules need lines that are on time by the nodes' clocks, unless a clock is weeks ahead.
+  const bool follows_host = !plan_.keeps || (plan_.alerts && host_ms < right_ms + 10 * minute_ms);
+  const std::uint64_t ms = (follows_host ? host_ms : right_ms) - b.age_ms;
   CO_TRY_LET(const batch records, records_of(b, ingester, ms));
   const std::string block = encode_block(records, block_compression_level).bytes;
   const sent_line& first = book_[b.lines.front()];

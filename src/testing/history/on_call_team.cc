@@ -188,6 +188,9 @@ env::awaitable<void> on_call_team::change(simulated_rule& rule) {
   } else {
     model.excused.add({begin_ms, far_future_ms});
   }
+  if (rule.change == rule_change::remove || rule.change == rule_change::replace) {
+    rule.ended_ms = now_ms();
+  }
   co_await edit(model.name, patch);
   if (rule.change == rule_change::mute && plan_.calm && !healed_at_) {
     model.muted = {world_.elapsed() + rule_change_time,
@@ -256,6 +259,8 @@ void on_call_team::heal() {
   healed_at_ = world_.elapsed();
   pager_.heal();
   for (simulated_rule& rule : rules_) {
+    // A node may have been cut off until now, and a rule's alerts are resolved for only one day.
+    rule.may_leave_alerts_open = rule.ended_ms > 0 && now_ms() - rule.ended_ms > 24h / 1ms;
     // The clocks are about to be set forward. This ends mutes, and hides a very recent incident.
     auto& muted = rule.history.muted;
     if (muted) muted->second = std::min(muted->second, *healed_at_);
@@ -268,6 +273,7 @@ void on_call_team::heal() {
 // An alert is exempt if its sender's disk failed to save it, or was lost afterwards.
 std::string on_call_team::unended_alert() const {
   for (const simulated_rule& rule : rules_) {
+    if (rule.may_leave_alerts_open) continue;
     for (const notification& sent : alert_oracle(rule.history, skew_ms()).open_alerts()) {
       if (sent.is_unsaved || pager_.store_id(sent.sender) != sent.sender_id) continue;
       return rule.history.name + ": " + describe(sent) + ", has not been resolved";
