@@ -249,10 +249,20 @@ void new_pattern_evaluator::sweep() {
 }
 
 // A message from the other side of a split advances `reported` past patterns that it did not list.
+// The message that listed an old pattern may have been forgotten. That cannot be so if the pattern
+// had to wait because of an earlier message which is still known, as after a long outage.
 void new_pattern_evaluator::requeue_omitted(std::int64_t now) {
   for (auto& [id, shape] : memory_.seen) {
     const bool is_recent = shape.found + as_ms(shape_message_fires_for) > now;
-    if (!is_recent || shape.found > memory_.reported || shape.text.empty()) continue;
+    if (shape.found > memory_.reported || shape.text.empty()) continue;
+    const auto delayed_it = [found = shape.found](const auto& one) {
+      const alert_record& message = one.second;
+      const auto is_told = [](const auto& target) { return target.second > 0; };
+      // An undelivered message is kept for longer than the messages after it.
+      return message.since < found && found < message.since + as_ms(shape_message_interval) &&
+             std::ranges::all_of(message.told, is_told);
+    };
+    if (!is_recent && std::ranges::none_of(messages_, delayed_it)) continue;
     const auto covers_it = [at = shape.new_at](const auto& message) {
       return std::ranges::any_of(message.second.held.all(), [at](const time_range_ms& linked) {
         return linked.begin + linked_margin_ms <= at && at <= linked.end - linked_margin_ms;

@@ -181,18 +181,19 @@ env::awaitable<disk_watch::room> disk_watch::measure() {
   const std::uint64_t reserve = reserve_;
   room found;
   const std::function<void()> work = [&] { found = measure_room(fs, paths, reserve); };
-  co_await run_short_job(work);
+  co_await run_timed(work);
   co_return found;
 }
 
-env::awaitable<void> disk_watch::run_short_job(std::function<void()> job) {
-  const auto start = job_starts_.insert(env_.clock.boot());
+env::awaitable<void> disk_watch::run_timed(std::function<void()> job, duration computing_time) const {
+  const auto start = job_starts_.insert(env_.clock.boot() + computing_time);
   co_await env::offload(env_.loop, job);
   job_starts_.erase(start);
 }
 
 duration disk_watch::waiting_for() const {
-  return job_starts_.empty() ? duration::zero() : env_.clock.boot() - *job_starts_.begin();
+  if (job_starts_.empty()) return duration::zero();
+  return std::max(env_.clock.boot() - *job_starts_.begin(), duration::zero());
 }
 
 void disk_watch::note(const room& found) {

@@ -70,7 +70,7 @@ class sealing {
 // A disk that hangs often still reports its free space, so the queue's own jobs are timed too.
 template <class Job>
 env::awaitable<void> run_on_disk(disk_watch& disk, Job& job) {
-  return disk.run_short_job([&job] { job.run(); });
+  return disk.run_timed([&job] { job.run(); });
 }
 
 // One write, if one is due. False where there was nothing to do or it failed.

@@ -18,6 +18,8 @@ namespace oklog::node {
 namespace {
 
 constexpr duration compact_every = std::chrono::seconds(1);
+// Merging a full batch of queued segments may take this long on a slow CPU.
+constexpr duration consume_computing_time = std::chrono::seconds(45);
 constexpr duration retain_every = std::chrono::minutes(1);
 constexpr duration urgent_retain_every = std::chrono::seconds(5);
 constexpr duration clock_wait = std::chrono::seconds(5);     // for another store's
@@ -541,7 +543,8 @@ env::awaitable<void> storer::merge(std::vector<claim> claims) {
   hear_clocks();
   const bool in_a_hurry = watch_->waiting_segments() > unhurried_segments_max;
   consume_job job = log_->begin_consume(std::move(inputs), *placement, in_a_hurry);
-  co_await env::offload(env_.loop, [&job] { job.run(); });
+  const std::function<void()> merge = [&job] { job.run(); };
+  co_await disk_.run_timed(merge, consume_computing_time);
   auto done = log_->end_consume(std::move(job));
   if (!done) {
     env_.log.error("cannot merge segments from ingesters", {{"err", done.error().what}});

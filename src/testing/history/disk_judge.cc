@@ -127,7 +127,7 @@ void disk_judge::note_services(std::size_t i, const std::string& name,
 void disk_judge::check_directory_uses(std::size_t i, const std::string& name,
                                       const std::string& what) {
   const auto text = nodes_.host(i).stored().synced_contents(store_dir + "/oklog.json");
-  if (!text) return;
+  if (!text || copied_files_.contains({i, name})) return;
   const json manifest = parse_json(*text);
   std::vector<std::string> uses = texts_in(manifest, "uses");
   if (count_in(manifest, "format") == directory_format_columns) uses.emplace_back("columns");
@@ -551,7 +551,22 @@ bool disk_judge::has_last_case_file(const std::function<bool(std::size_t)>& is_s
   return !std::ranges::includes(outside, inside);
 }
 
+// Without a roster that lists a lost store, no node could know that its lines are missing.
+bool disk_judge::has_last_roster(std::size_t i) {
+  const cluster::roster* const own = roster_of(i);
+  if (own == nullptr) return false;
+  for (std::size_t k = 0; k < nodes_.size(); ++k) {
+    const cluster::roster* const other = k == i ? nullptr : roster_of(k);
+    const auto is_listed = [other](const cluster::store_entry* store) {
+      return other->store(store->id) != nullptr;
+    };
+    if (other != nullptr && std::ranges::all_of(own->counted(), is_listed)) return false;
+  }
+  return true;
+}
+
 bool disk_judge::may_lose(std::size_t i) {
+  if (plan_.has(fault::state_file) && has_last_roster(i)) return false;
   if (erasures_.knows_alone(i)) return false;
   if (has_last_case_file([i](std::size_t k) { return k == i; })) return false;
   if (!cluster::has_store(nodes_.role(i))) return true;

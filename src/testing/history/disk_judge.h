@@ -61,6 +61,8 @@ class disk_judge {
 
   // Returned are the lines that only this disk had: they are lost. REQUIRES: may_lose(i).
   bool may_lose(std::size_t i);
+  // An operator has copied this file into a new directory, which may not list its formats yet.
+  void note_copied_file(std::size_t i, const std::string& name) { copied_files_.emplace(i, name); }
   std::set<std::uint64_t> note_loss(std::size_t i);
   // Returns the names of the files of cases that would survive a power failure of this node.
   std::set<std::string> case_files(std::size_t i);
@@ -161,6 +163,7 @@ class disk_judge {
   void drop_file(holdings& h, const std::string& name);
   void note_services(std::size_t i, const std::string& name, const file_content& content);
   bool may_be_new_cluster() const;
+  bool has_last_roster(std::size_t i);
   void note_columns(std::size_t i, const std::string& name, std::size_t blocks);
   void note_templates(std::size_t i, const std::string& name, const file_content& content);
   void check_directory_uses(std::size_t i, const std::string& name, const std::string& what);
@@ -215,6 +218,7 @@ class disk_judge {
     result<cluster::roster> parsed;
   };
   std::map<std::size_t, read_roster> rosters_;
+  std::set<std::pair<std::size_t, std::string>> copied_files_;
   std::map<std::string, std::set<ulid>> had_;  // by the ids of stores whose disks are lost
   // A file as it was before a bit of it flipped.
   struct flip {

@@ -573,7 +573,8 @@ env::awaitable<void> history::check_stream(std::size_t node, std::vector<std::ui
   const auto seen = co_await questions_.read_stream(node, stream_lasts);
   for (const std::uint64_t n : lines) {
     const auto times = std::count(seen.begin(), seen.end(), n);
-    if (times == 1) continue;
+    // Beyond its memory, a stream may repeat lines. long_streams checks that it reports this.
+    if (times == 1 || (times > 1 && seen.size() > plan_.settings.stream_memory_max)) continue;
     wrong("the stream of n" + std::to_string(node) + " in a healthy cluster shows \"" +
           book_[n].text.substr(0, 30) + "\" " + std::to_string(times) + " times");
   }

@@ -318,7 +318,8 @@ void on_call_team::check(alerting_figures& figures) {
     const sent_line& line = book_[sent.number];
     if (line.records.empty()) continue;
     rule_history& model = sent.rule->history;
-    const bool is_stored = book_.owed(sent.number, world_.elapsed()) && !line.lost;
+    const bool is_stored =
+        book_.owed(sent.number, world_.elapsed()) && !line.lost && !book_.may_be_erased(line);
     const duration allowed = std::chrono::milliseconds(model.delay_ms - skew_ms());
     const duration arrived = std::max(line.kept_since, line.heard_since);
     const auto delays_it = [&](duration leap) { return sent.written <= leap && leap <= arrived; };

@@ -285,7 +285,10 @@ env::awaitable<void> state_damage::replace_directories(damaged_file file) {
   if (!is_superseded(file)) {
     sim::disk& disk = nodes.host(node).stored();
     delete_durably(disk, store_dir + "/roster.json");
-    for (auto& [path, bytes] : old_files) disk.plant_file(path, std::move(bytes));
+    for (auto& [path, bytes] : old_files) {
+      parts_.disks.note_copied_file(node, base_name(path));
+      disk.plant_file(path, std::move(bytes));
+    }
     replicas_.note_damage(node);  // The old file has overwritten any newer documents.
     ++parts_.tallies["nodes that were moved to new directories"];
   }

@@ -64,6 +64,31 @@ struct shape_rig {
 
 }  // namespace
 
+TEST_CASE("new shapes: a pattern that was waiting when a long outage began is reported (A1)") {
+  shape_rig failed;
+  failed.see("disk is full");
+  REQUIRE(failed.after(1) == shape_list{"disk is full"});
+  failed.now += 1000;
+  failed.see("no route");
+  REQUIRE(failed.after(1).empty());
+  const bool was_sent = GENERATE(false, true);
+  if (was_sent) REQUIRE(failed.after(minute_ms) == shape_list{"no route"});
+  failed.save();
+
+  // Another node has no journal, and reports another pattern two hours later.
+  shape_rig other;
+  other.now += 120 * minute_ms;
+  other.see("out of memory");
+  REQUIRE(other.after(1) == shape_list{"out of memory"});
+  other.save();
+  other.journal.push_back(failed.journal.front());
+  other.restart();
+  CHECK(other.after(2 * minute_ms) == (was_sent ? shape_list{} : shape_list{"no route"}));
+  other.save();
+  other.restart();
+  CHECK(other.after(2 * minute_ms).empty());
+}
+
 TEST_CASE(
     "new shapes: patterns in stored lines and in the first day's lines are learned but not "
     "reported as new") {
