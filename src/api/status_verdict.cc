@@ -42,7 +42,7 @@ constexpr auto summary_reasons = std::to_array<summary_reason>({
     {"erasure", "an erasure has a problem"},
     {"damaged segments_ quarantined files_unreadable only_copy queue_changed",
      "stored data is damaged or missing"},
-    {"too_few_stores stores_not_accepting stores_needed queue_stalled",
+    {"too_few_stores stores_not_accepting stores_needed queue_stalled merge_stalled",
      "new lines are not reaching the stores"},
     {"drain", "a store has been set to drain"},
     {"member_duplicated", "two nodes have the same ID"},

@@ -137,6 +137,10 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"queue_stalled",
      "no store has fetched lines from this node's queue for {time}. The lines are safe and "
      "searchable. Check the stores' logs, and check that the stores can reach this node"},
+    {"merge_stalled",
+     "this store has been unable to finish storing lines from a queue for {time}. The lines are "
+     "safe and searchable. Check this node's disk, load and log, and check that it can reach the "
+     "other stores"},
     {"buffer_time_left",
      "at the current rate, node {id} has enough disk space to queue new lines for {time}"},
     {"under_replicated",

@@ -14,6 +14,7 @@ namespace {
 // Between calls to sweep(), the stored patterns may exceed their limits by this many.
 constexpr std::size_t shapes_between_sweeps = 1000;
 constexpr std::int64_t undelivered_kept_ms = 86'400'000;
+constexpr std::int64_t clock_difference_max_ms = 3'600'000;
 // A message's link covers its lines, plus this much time before and after them.
 constexpr std::int64_t linked_margin_ms = 60'000;
 constexpr std::size_t reported_shape_bytes_max = 400;
@@ -94,7 +95,14 @@ void new_pattern_evaluator::load_state(const alert_state& before) {
   }
   const auto ours = before.shapes.find(basis_);
   if (ours == before.shapes.end()) return;
+  const seen_pattern_set own_times = times_of(memory_);
   memory_.merge(ours->second);
+  // A node whose clock is far ahead must not make a running rule forget its patterns.
+  if (own_times.read_to != 0 && ours->second.read_to > now_ + clock_difference_max_ms) {
+    memory_.read_to = own_times.read_to;
+    memory_.learns_to = own_times.learns_to;
+    memory_.reported = own_times.reported;
+  }
   has_unreported_ = true;  // pass_time() checks whether any patterns are really unreported.
   has_merged_ = true;
   needs_sweep_ = true;

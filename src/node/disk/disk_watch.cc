@@ -185,15 +185,14 @@ env::awaitable<disk_watch::room> disk_watch::measure() {
   co_return found;
 }
 
-env::awaitable<void> disk_watch::run_timed(std::function<void()> job, duration computing_time) const {
-  const auto start = job_starts_.insert(env_.clock.boot() + computing_time);
+env::awaitable<void> disk_watch::run_timed(std::function<void()> job) {
+  const auto start = job_starts_.insert(env_.clock.boot());
   co_await env::offload(env_.loop, job);
   job_starts_.erase(start);
 }
 
 duration disk_watch::waiting_for() const {
-  if (job_starts_.empty()) return duration::zero();
-  return std::max(env_.clock.boot() - *job_starts_.begin(), duration::zero());
+  return job_starts_.empty() ? duration::zero() : env_.clock.boot() - *job_starts_.begin();
 }
 
 void disk_watch::note(const room& found) {

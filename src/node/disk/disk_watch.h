@@ -95,8 +95,8 @@ class disk_watch {
   // Looks again now, and then each second until its task is stopped.
   env::awaitable<void> run();
   env::awaitable<void> look();
-  // Runs a job on the pool. Apart from `computing_time`, it should take at most a few seconds.
-  env::awaitable<void> run_timed(std::function<void()> job, duration computing_time = {}) const;
+  // Runs a job on the pool that should take at most a few seconds.
+  env::awaitable<void> run_timed(std::function<void()> job);
   // Returns the longest time that an unfinished timed job has waited, which grows if a disk hangs.
   duration waiting_for() const;
   env::event& changed() { return changed_; }
@@ -113,7 +113,7 @@ class disk_watch {
   std::map<std::string, std::function<std::uint64_t()>> kept_;  // by path
   std::map<std::string, fill_forecast> forecasts_;
   space_reclaimer* reclaimer_ = nullptr;
-  mutable std::multiset<boot_time> job_starts_;
+  std::multiset<boot_time> job_starts_;
   std::string why_;
   env::event changed_;
   gauge full_;

@@ -18,8 +18,6 @@ namespace oklog::node {
 namespace {
 
 constexpr duration compact_every = std::chrono::seconds(1);
-// Merging a full batch of queued segments may take this long on a slow CPU.
-constexpr duration consume_computing_time = std::chrono::seconds(45);
 constexpr duration retain_every = std::chrono::minutes(1);
 constexpr duration urgent_retain_every = std::chrono::seconds(5);
 constexpr duration clock_wait = std::chrono::seconds(5);     // for another store's
@@ -543,8 +541,7 @@ env::awaitable<void> storer::merge(std::vector<claim> claims) {
   hear_clocks();
   const bool in_a_hurry = watch_->waiting_segments() > unhurried_segments_max;
   consume_job job = log_->begin_consume(std::move(inputs), *placement, in_a_hurry);
-  const std::function<void()> merge = [&job] { job.run(); };
-  co_await disk_.run_timed(merge, consume_computing_time);
+  co_await env::offload(env_.loop, [&job] { job.run(); });
   auto done = log_->end_consume(std::move(job));
   if (!done) {
     env_.log.error("cannot merge segments from ingesters", {{"err", done.error().what}});
@@ -619,6 +616,12 @@ env::awaitable<void> storer::fail_back(claim what) {
   if (silent_.contains(what.ingester)) co_return;
   const auto told = co_await client_of(what.ingester).failed(what.ingester, what.id);
   if (!told) note_answer(what.ingester, told.error());
+}
+
+duration storer::merge_delay() const {
+  boot_time oldest = env_.clock.boot();
+  for (const auto& [segment, since] : leased_) oldest = std::min(oldest, since);
+  return std::max(env_.clock.boot() - oldest - options_.consume.target_age, duration::zero());
 }
 
 // While claims are merged and copied (rule K29).

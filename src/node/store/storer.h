@@ -55,6 +55,9 @@ class storer final : public space_reclaimer {
   std::uint64_t reclaimable_bytes() const override { return log_->freeable_bytes(); }
   env::awaitable<bool> reclaim(std::uint64_t bytes) override;
 
+  // Returns how much longer than -store.segment-target-age this store has held a queued segment.
+  duration merge_delay() const;
+
   store_log& log() { return *log_; }
   const store_metrics& metrics() const { return metrics_; }
   const holders& stores() const { return *holders_; }

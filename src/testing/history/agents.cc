@@ -272,7 +272,8 @@ void agents::write_some(machine& m, prng& random) {
 bool agents::is_followed(machine& m) {
   if (!plan_.managed) return true;
   const std::string memory = m.host->stored().contents(memory_path).value_or("");
-  if (memory.find("the agent crashed") != std::string::npos) {
+  const auto says = [&memory](const char* text) { return memory.find(text) != std::string::npos; };
+  if (says("the agent crashed") || says("\"alone\": true")) {
     m.written.clear();
     return false;
   }

@@ -129,6 +129,7 @@ void disk_judge::check_directory_uses(std::size_t i, const std::string& name,
   const auto text = nodes_.host(i).stored().synced_contents(store_dir + "/oklog.json");
   if (!text || copied_files_.contains({i, name})) return;
   const json manifest = parse_json(*text);
+  if (!manifest.is_object()) return;  // No version opens a directory if this file is damaged.
   std::vector<std::string> uses = texts_in(manifest, "uses");
   if (count_in(manifest, "format") == directory_format_columns) uses.emplace_back("columns");
   if (std::ranges::find(uses, what) != uses.end()) return;

@@ -257,6 +257,7 @@ env::awaitable<void> on_call_team::work() {
 
 void on_call_team::heal() {
   healed_at_ = world_.elapsed();
+  healed_ms_ = now_ms();
   pager_.heal();
   for (simulated_rule& rule : rules_) {
     // A node may have been cut off until now, and a rule's alerts are resolved for only one day.
@@ -313,6 +314,10 @@ void on_call_team::check(alerting_figures& figures) {
   // A rule for new patterns rightly starts to learn again if its old lines were lost with a disk.
   if (const sent_line& oldest = book_[lines_.front().number]; oldest.lost || oldest.given_up) {
     find_rule("novel")->history.excused.add({0, far_future_ms});
+  }
+  // It also withholds the waiting patterns of other topics when a whole topic is erased.
+  if (plan_.erases && plan_.settings.st.close_topics_from == 0) {
+    find_rule("novel")->history.excused.add({0, healed_ms_});
   }
   for (const sent_alert_line& sent : lines_) {
     const sent_line& line = book_[sent.number];

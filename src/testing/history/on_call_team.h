@@ -67,6 +67,7 @@ class on_call_team {
   std::vector<simulated_rule> rules_;
   std::list<sent_alert_line> lines_;
   std::optional<duration> healed_at_;
+  std::int64_t healed_ms_ = 0;
   bool is_settling_ = false;
   std::vector<duration> leaps_;  // The times at which the clocks leapt.
   std::string listed_alert_;  // An alert that was firing when the rules were last listed.

@@ -89,6 +89,22 @@ TEST_CASE("new shapes: a pattern that was waiting when a long outage began is re
   CHECK(other.after(2 * minute_ms).empty());
 }
 
+TEST_CASE("new shapes: the state of a node whose clock is weeks ahead does not erase patterns") {
+  shape_rig correct;
+  correct.see("disk is full");
+  REQUIRE(correct.after(1) == shape_list{"disk is full"});
+  shape_rig ahead;
+  ahead.now += 40 * day_ms;
+  ahead.restart();
+  ahead.after(1);
+  correct.evaluator->load_state(ahead.evaluator->take_changes());
+  correct.after(minute_ms);
+  correct.see("disk is full");
+  correct.see("no route");
+  CHECK(correct.after(minute_ms) == shape_list{"no route"});
+  CHECK(correct.evaluator->begins() <= correct.now);
+}
+
 TEST_CASE(
     "new shapes: patterns in stored lines and in the first day's lines are learned but not "
     "reported as new") {

@@ -61,6 +61,7 @@ export const noticesZh: Record<string, string> = {
   stores_not_accepting: "日志暂未入库：{alive} 个存储节点可接收副本，需要 {wanted} 个，但没有存储节点离线。存储节点在磁盘写满、排空、加入集群期间，以及保存副本失败后的 30 秒内不接收数据；如果持续如此，请查看存储节点的日志",
   stores_needed: "日志暂未入库：需要 {wanted} 个副本，但集群只有 {n} 个存储节点。请添加存储节点，或调低 -store.segment-replication-factor 后重启所有存储节点",
   queue_stalled: "已有 {time} 没有存储节点从本节点的队列取走日志；这些日志是安全的，也可以搜索。请查看存储节点的日志，并确认它们能连上本节点",
+  merge_stalled: "本存储节点已有 {time} 未能存完队列中的日志；这些日志是安全的，也可以搜索。请检查本节点的磁盘、负载和日志，并确认它能连上其他存储节点",
   buffer_time_left: "按当前速度，{id} 的接收空间还能维持 {time}",
   under_replicated: "{n} 个分区副本不足，最早的始于 {oldest}；有足够的存储节点可接收副本后会自动补齐",
   repairing: "{n} 个分区副本不足，最早的始于 {oldest}；副本会自动补齐（离线节点的副本在 -store.repair-after 之后补齐，默认 10 分钟）",

@@ -129,7 +129,8 @@ void bucket_report::add_status(api::node_status& s) const {
 
 void bucket_report::add_objects(api::node_status& s) const {
   const bucket::contents_ptr known = context_.index.current();
-  const std::optional<bucket::failed_read>& failed = context_.client.unreadable();
+  std::optional<bucket::failed_read> failed = context_.client.unreadable();
+  if (!failed) failed = context_.client.recent_damage();
   if (failed && !watch_.listing_error() && !(known && known->is_archived(failed->key))) {
     s.attention.push_back(
         make_notice("bucket_reads_failing",

@@ -92,6 +92,8 @@ class client::impl {
   s3_link link;
   uploads writer;
   std::optional<failed_read> unreadable;
+  std::optional<failed_read> damage;
+  boot_time damage_found_at{};
   bool versioning = false;   // The result of the last get_versioning() request.
   bool generations = false;  // The server names versions as Google Cloud Storage does.
 };
@@ -264,6 +266,15 @@ bool client::keeps_versions() const {
 }
 const std::optional<failed_read>& client::unreadable() const {
   return impl_->unreadable;
+}
+void client::note_damage(failed_read damage) {
+  impl_->damage = std::move(damage);
+  impl_->damage_found_at = impl_->env.clock.boot();
+}
+std::optional<failed_read> client::recent_damage() const {
+  constexpr duration reported_for = std::chrono::minutes(2);
+  const bool is_recent = impl_->env.clock.boot() - impl_->damage_found_at < reported_for;
+  return is_recent ? impl_->damage : std::nullopt;
 }
 const location& client::where() const {
   return impl_->link.options().where;

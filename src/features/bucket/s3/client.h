@@ -128,6 +128,10 @@ class client {
   const std::string& trouble() const;
   // Returns the last failed read for a waiting user, until the object is read or found missing.
   const std::optional<failed_read>& unreadable() const;
+  // Records that a search has found an object damaged.
+  void note_damage(failed_read damage);
+  // Returns the last such object for two minutes.
+  std::optional<failed_read> recent_damage() const;
   const traffic& total() const;
 
  private:

@@ -22,6 +22,7 @@ class fetcher {
   env::awaitable<result<fetched_range>> get(std::string key, byte_range range);
   // Drops the object's cached data after a failed check, so that the next get() reads the bucket.
   env::awaitable<void> forget(std::string key);
+  void note_damage(failed_read damage) { client_.note_damage(std::move(damage)); }
 
   // Set once reading has stopped: `no_space` at the limit, or `unavailable` if the bucket is down.
   const std::optional<error>& ended() const { return ended_; }

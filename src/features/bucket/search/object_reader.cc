@@ -99,6 +99,7 @@ void object_reader::note_gap(const object_ptr& object, const id_range& ids, cons
     gaps_.add_stop(ids, *from_.ended());
   } else {
     gaps_.add_unreadable(object, why);
+    if (why.code == errc::corruption) from_.note_damage({object->key(), why});
   }
 }
 

@@ -539,6 +539,15 @@ TEST_CASE(
   CHECK_THAT(lacking.missing(), Catch::Contains("bucket") && !Catch::Contains("hours/"));
 }
 
+TEST_CASE("R11: the status reports a damaged object that a search has found", "[node]") {
+  aging_cluster c(1);
+  c.start_with_old_hours();
+  c.s3.objects().at(c.keys("hours/").front()).bytes[150] ^= 1;
+  REQUIRE(c.ask_all(0).coverage() == "partial");
+  CHECK(c.says(0, c.keys("hours/").front().substr(c.keys("hours/").front().rfind('/'))));
+  CHECK_THAT(c.get(0, "/-/status?nodes=1"), Catch::Contains("Query results may be incomplete."));
+}
+
 TEST_CASE("bucket: an unresponsive bucket delays only the first search, and by at most 5 seconds",
           "[node]") {
   aging_cluster c(GENERATE(as<std::size_t>(), 1, 3));
