@@ -279,8 +279,9 @@ void status_reporter::note_queue() {
 // It does not ask why: whatever keeps the stores from this queue, lines pile up here.
 void status_reporter::add_stalled_queue(api::node_status& s) const {
   // The ingester cannot tell this from a store that is deliberately collecting more lines.
-  if (of_.st != nullptr && of_.st->merge_delay() >= queue_patience) {
-    s.attention.push_back(make_notice("merge_stalled", {{"time", in_words(of_.st->merge_delay())}}));
+  const duration merge_delay = of_.st != nullptr ? of_.st->merge_delay() : duration::zero();
+  if (merge_delay >= queue_patience) {
+    s.attention.push_back(make_notice("merge_stalled", {{"time", in_words(merge_delay)}}));
   }
   if (of_.in == nullptr || of_.in->metrics().committed_segments.value() != committed_) return;
   const auto queue = of_.in->log().queue();

@@ -88,6 +88,28 @@ TEST_CASE("R11: the status reports a write that hangs, even if other disk operat
   CHECK_FALSE(reports_disk());
 }
 
+TEST_CASE("R11: a store reports a merge that does not finish within a minute", "[node]") {
+  whole_nodes c(1);
+  c.config[0].st.consume.target_age = 10s;
+  c.start_all();
+  const auto reports_merge = [&c] {
+    return c.get(0, "/-/status").find("merge_stalled") != std::string::npos;
+  };
+  REQUIRE(c.send(0, "a line\n"));
+  for (int i = 0; i < 100 && !c.get(0, "/ingest/_segmentstate").starts_with("1 pending"); ++i) {
+    c.world.run_for(100ms);
+  }
+  c.world.run_for(1s);
+  c.host(0).set_pool_delay(100s, 100s);
+  c.world.run_for(65s);
+  CHECK_FALSE(reports_merge());
+  c.host(0).set_pool_delay(20us, 1ms);
+  c.world.run_for(10s);
+  CHECK(reports_merge());
+  c.world.run_for(60s);
+  CHECK_FALSE(reports_merge());
+}
+
 TEST_CASE("sick disk: an idle node reports that it is not ready if the disk has no inodes left",
           "[node]") {
   whole_nodes c(1);

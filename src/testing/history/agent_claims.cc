@@ -58,7 +58,9 @@ std::string agent_claims::broken_by(std::size_t machine, const coverage& says,
     if (!claimed || found.contains(w.line) || line.released || line.given_up) continue;
     if (book_.may_be_erased(line) || book_.may_be_dropped(w.line)) continue;
     // An ingester that reaches too few stores cannot tell that its clock is weeks ahead.
-    const auto is_ahead = [&until](const auto& r) { return std::cmp_greater(r.id.ms(), unix_ms(*until)); };
+    const auto is_ahead = [&until](const sent_line::record& record) {
+      return std::cmp_greater(record.id.ms(), unix_ms(*until));
+    };
     if (plan_.has(fault::clock_ahead) && std::ranges::any_of(line.records, is_ahead)) continue;
     return "an answer claims all of " + host + " up to " + format_rfc3339(*until) +
            ", and lacks \"" + line.text.substr(0, 30) + "\", written at " +

@@ -293,7 +293,7 @@ std::string agents::some_lines(machine& m, prng& random, bool owed) {
     book_.sent(line, by_agent, 0);
     book_.label(line, m.host->name());
     if (owed) lines_.push_back(line);
-    // After the faults, the nodes' clocks are set forward, so this clock cannot be compared with them.
+    // After the faults, the nodes' clocks are set forward, so this clock is far behind them.
     if (owed && !healed_ && is_followed(m)) {
       m.written.push_back({line, unix_ms(m.host->env().clock.now())});
     }

@@ -43,7 +43,8 @@ env::awaitable<void> backup_drills::run() {
   const duration begun = parts_.world.elapsed();
   for (const fault_event& event : parts_.settings.events) {
     if (event.what != fault::backup) continue;
-    co_await parts_.world.loop().sleep(std::max(begun + event.at - parts_.world.elapsed(), {}));
+    const duration wait = std::max(begun + event.at - parts_.world.elapsed(), duration::zero());
+    co_await parts_.world.loop().sleep(wait);
     const bool cancelled = co_await env::is_cancelled();
     if (cancelled) break;
     co_await drill(event);

@@ -99,8 +99,11 @@ env::awaitable<void> status_incidents::block_link() {
 env::awaitable<void> status_incidents::hang_disk() {
   for (const std::size_t ingester : ingesters_) co_await send_lines(ingester);
   sim::host& machine = parts_.nodes.host(nodes_.front());
-  machine.set_pool_delay(incident_length, incident_length);
-  co_await hold_fault(incident_length);
+  // All operations that are waiting finish when the disk recovers.
+  for (duration left = incident_length; left > 0s; left -= 1s) {
+    machine.set_pool_delay(left, left);
+    co_await hold_fault(1s);
+  }
   machine.set_pool_delay(20us, 1ms);
 }
 

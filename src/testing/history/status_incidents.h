@@ -15,8 +15,8 @@ class status_incidents {
   status_incidents(const participants& parts, load& senders, status_reader& reader,
                    status_operator& admin);
 
-  // Chooses an incident, and returns when its cause has been removed. It checks the stalls that only
-  // an incident can cause. The caller must watch the queries and the queues in the meantime.
+  // Chooses an incident, and returns when its cause has been removed. It checks the stalls that
+  // only an incident can cause. The caller must watch the queries and the queues in the meantime.
   env::awaitable<void> run();
   // Returns true while the incident may make query results partial.
   bool affects_queries() const { return affects_queries_; }

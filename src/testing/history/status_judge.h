@@ -12,8 +12,8 @@
 
 namespace oklog::history {
 
-// The status is OK as soon as a stalled queue moves again. Its oldest segment must then leave within
-// this time.
+// The status is OK as soon as a stalled queue moves again. Its oldest segment must then leave
+// within this time.
 inline constexpr duration queue_drains_within = std::chrono::seconds(10);
 
 class status_judge {

@@ -21,7 +21,7 @@ class status_oracle {
   void heal();
   // Call this before an operator may accept losses in the bucket.
   void begin_accepting_losses();
-  // Waits for the status to be OK on every node. Call this once the cluster has finished its repairs.
+  // Waits for the status to be OK on every node. Call this once the repairs have finished.
   env::awaitable<void> settle();
   // Causes one more long fault in the healthy cluster, and waits for the status to be OK again.
   env::awaitable<void> run_incident();

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-#include "node/cluster/peer_clocks.h"
 #include "testing/history/quiet.h"
 
 namespace oklog::history {
 namespace {
 
 constexpr duration member_list_timeout = std::chrono::seconds(10);
+constexpr duration clock_difference_reported = std::chrono::seconds(59);
 constexpr std::uint64_t operator_reply_bytes_max = std::uint64_t{16} << 20;
 
 env::awaitable<result<reply>> send_as_operator(env::environment env, http::client_request request) {
@@ -85,13 +85,17 @@ bool status_reader::do_clocks_differ() const {
     if (!parts_.nodes.gone(i)) times.push_back(parts_.nodes.host(i).env().clock.now());
   }
   const auto [earliest, latest] = std::ranges::minmax(times);
-  return latest - earliest > node::clock_alarm - std::chrono::seconds(1);
+  return latest - earliest > clock_difference_reported;
 }
 
 bool status_reader::is_caused_by_setup(const api::status_problem& problem) const {
   const plan& settings = parts_.settings;
   const std::string& code = problem.code;
-  if (code == "tokens_unencrypted") return settings.closed;  // The simulated clients do not use TLS.
+  if (code == "tokens_unencrypted") return settings.closed;  // Simulated clients do not use TLS.
+  // The lines of a damaged block are lost, and no command accepts that loss.
+  if (code == "bucket_reads_failing" && problem.text.find("does not match") != code.npos) {
+    return settings.has(fault::bucket_loses);
+  }
   if (code == "factors_differ") return settings.factors_differ;
   if (code == "drained") return parts_.convergence.has_drained_store();
   // These announce a shorter retention period that an admin has asked for, until it takes effect.

@@ -1,4 +1,4 @@
-// Runs the equivalent of `oklog status -store NODE` on an operator's machine that no fault cuts off.
+// Runs the equivalent of `oklog status -store NODE` on a machine that no fault cuts off.
 #pragma once
 
 #include <optional>
