@@ -21,8 +21,9 @@ rule_admin::rule_admin(const participants& parts, admin_machine& machine, rule_r
       random_(parts.settings.seed ^ 0x72756c65),
       titles_(possible_rule_titles(parts.settings)) {
   random_.shuffle(titles_);
-  std::ranges::stable_partition(
-      titles_, [](const document::title& t) { return t.kind == "keep" || is_drop_rule(t); });
+  std::stable_partition(titles_.begin(), titles_.end(), [](const document::title& t) {
+    return t.kind == "keep" || is_drop_rule(t);
+  });
   titles_.resize(rules_per_history);
 }
 

@@ -18,7 +18,7 @@ std::string describe_edition(const document::edition& e) {
 std::string describe(const saved_change& change) {
   const std::string action =
       change.serial == removed_rule ? "the removal" : "change " + std::to_string(change.serial);
-  const std::string text = action + " of the " + change.title.kind + " rule";
+  std::string text = action + " of the " + change.title.kind + " rule";
   if (!change.version) return text;
   return text + " (version " + format(*change.version) + ", acknowledged at " +
          format_duration(change.acknowledged_at) + ")";

@@ -58,7 +58,8 @@ class ForbiddenTopics(GuardedCase):
         self.assertEqual((both.returncode, both.stdout), (0, b"shop failed n=1\n"))
         self.assertIn(self.WARNING, both.stderr.decode())
         self.assertEqual(self.run_as("ann", "query", "-topic", "pay").returncode, 1)
-        for who, flags in (("ann", ()), ("ann", ("-topic", "shop")), ("ann", ("-search", "topic!=pay")), ("ops", ("-topic", "pay"))):
+        for who, flags in (("ann", ()), ("ann", ("-topic", "shop")), ("ann", ("-search", "topic!=pay")),
+                           ("ops", ("-topic", "pay"))):
             self.assertEqual(self.run_as(who, "query", "failed", *flags).stderr, b"")
 
     def test_keep_does_not_claim_that_a_forbidden_topic_is_empty(self) -> None:

@@ -419,7 +419,8 @@ class Clusters(BackupCase):
         self.assertEqual(done.returncode, 0, (done.stdout, done.stderr))
         # A request is audited when it ends, so a backup contains the entries of the previous run.
         self.assertEqual(run(admin, "backup", self.dir).returncode, 0)
-        self.assertRegex(self.command("query", "-files", self.dir, "-topic", "oklog-audit"), r'/-/backup.*"who":"admin".*"status":200')
+        audited = self.command("query", "-files", self.dir, "-topic", "oklog-audit")
+        self.assertRegex(audited, r'/-/backup.*"who":"admin".*"status":200')
 
 
 @unittest.skipUnless(os.environ.get("OKLOG_RELEASED"), "OKLOG_RELEASED does not name an older binary")
