@@ -41,6 +41,15 @@ std::uint64_t next_turn(const alert_record& r, std::int64_t now, bool fires) {
   return (next % 2 == 1) == fires ? next : next + 1;
 }
 
+// Returns when the condition had first been false for `pause_ms` since the alert began.
+std::int64_t end_of_first_incident(const alert_record& r, std::int64_t pause_ms) {
+  std::optional<std::int64_t> end;
+  for (const time_range_ms& range : r.held.all()) {
+    if (range.end > r.since && (!end || range.begin < *end)) end = range.end + pause_ms;
+  }
+  return end.value_or(INT64_MAX);
+}
+
 std::int64_t fired_ms(const alert_record& r) {
   return static_cast<std::int64_t>(r.fired / 2) * 1000;
 }
@@ -519,12 +528,15 @@ void alert_evaluator::review(const alert_key& about, live_alert& a, const measur
   const time_range_ms last = ever ? a.is.held.last() : time_range_ms();
   if (a.is.fires()) {
     if (ever && by.at < last.end + by.quiet) return;
+    if (rule_.more_than && !rule_.of_calc()) {
+      a.covered_to = end_of_first_incident(a.is, by.quiet + delay_ + resolution_slack_ms);
+    }
     // The previous hours may have ended while no node was running the rule.
     const bool hours_ended = std::max(fired_ms(a.is), last.end) < period.begin;
     resolve(about, a, now, hours_ended ? reason_hours_ended : "");
     return;
   }
-  if (about.starts_with('=')) note_unfired(a.is, by, period);
+  if (about.starts_with('=')) note_unfired(a, by, period);
   if (!ever || last.end <= by.at) return;
   // A node that was frozen may still be at a time before another node resolved the alert.
   if (a.is.resolved <= now && by.at + delay_ + resolution_slack_ms < a.is.resolved) return;
@@ -550,12 +562,14 @@ bool alert_evaluator::has_line_from(const std::string& value, std::int64_t time)
 }
 
 // A rule that was interrupted may find that its condition was true and has become false again.
-void alert_evaluator::note_unfired(const alert_record& r, const measure& by,
+void alert_evaluator::note_unfired(const live_alert& a, const measure& by,
                                    const hours_stretch& period) {
   if (rule_.of_calc()) return;
+  const alert_record& r = a.is;
   for (const time_range_ms& range : r.held.all()) {
     const bool was_due = range.end - range.begin >= by.lasting + unfired_ms_min;
-    if (!was_due || range.end > by.at || range.end <= std::max(r.resolved, period.begin)) continue;
+    const bool was_covered = range.end <= r.resolved && range.begin < a.covered_to;
+    if (!was_due || was_covered || range.end > by.at || range.end <= period.begin) continue;
     REACHED("a rule found that its condition had been true during an interruption");
     unfired_.add(range);
     unfired_.forget_before(by.at - unfired_kept_ms);
@@ -613,6 +627,7 @@ void alert_evaluator::fire(const alert_key& about, live_alert& a, std::int64_t n
             "A1: a new alert is news to every receiver");
   r.notified.clear();
   r.ended_muted = false;
+  a.covered_to = INT64_MAX;
   // A condition that outlasts a break needs a new start time, which determines the alert's ID.
   r.since = std::max(r.held.last().begin, period.begin);
   if (!r.reason.empty()) r.since = std::max(r.since, r.resolved);

@@ -123,6 +123,8 @@ class alert_evaluator final : public alert_source {
     alert_record is;
     std::int64_t noted_end = 0;  // When the condition last held, as of the last save.
     bool too_few_lines = false;
+    // An interrupted job may have sent a resolution at this time, and failed before saving that.
+    std::int64_t covered_to = INT64_MAX;
   };
   // The times against which an alert is evaluated.
   struct measure {
@@ -148,7 +150,7 @@ class alert_evaluator final : public alert_source {
   void find_silence(std::int64_t now);
   void review(const alert_key& about, live_alert& a, const measure& by, std::int64_t now);
   bool has_line_from(const std::string& value, std::int64_t time) const;
-  void note_unfired(const alert_record& r, const measure& by, const hours_stretch& period);
+  void note_unfired(const live_alert& a, const measure& by, const hours_stretch& period);
   void review_all(std::int64_t now);
   void resume_unjudged();
   void review_unjudged(std::int64_t now, const std::vector<std::string>& missing);

@@ -52,7 +52,8 @@ class HostNames(oklog.Case):
 
     def test_aliases_pushes_and_health_checks_keep_working(self):
         self.start("-ui.url", "https://ui.example/logs")
-        for name in ("localhost", "localhost.", "127.0.0.1", "[::1]", "10.1.2.3", "oklog", "a.localhost", "nas.LOCAL", "nas.local.",
+        for name in ("localhost", "localhost.", "127.0.0.1", "[::1]", "10.1.2.3", "oklog", "a.localhost", "nas.LOCAL",
+                     "nas.local.",
                      "host.docker.internal", "nas.home.arpa", "UI.example", socket.gethostname()):
             self.assertEqual(self.under(name)[0], 200, name)
         for host in ("logs.example", f"logs.example:{self.port + 1}"):
@@ -71,7 +72,8 @@ class HostNames(oklog.Case):
     def test_the_hosts_file_and_the_machines_names_are_accepted_without_a_restart(self):
         hosts = pathlib.Path(self.private_file("hosts", "127.0.0.1\tlocalhost Listed.example # comment.example\n"))
         domains = self.private_file("resolv.conf", "search corp.example\n")
-        script = f'hostname box.example && mount --bind {hosts} /etc/hosts && mount --bind {domains} /etc/resolv.conf && exec "$@"'
+        mounts = f"mount --bind {hosts} /etc/hosts && mount --bind {domains} /etc/resolv.conf"
+        script = f'hostname box.example && {mounts} && exec "$@"'
         isolated = ["unshare", "--map-root-user", "--mount", "--uts", "sh", "-c", script, "sh"]
         if subprocess.run([*isolated, "true"], capture_output=True, check=False).returncode != 0:
             self.skipTest("mount namespaces are unavailable")
@@ -158,7 +160,8 @@ class RootNode(cluster.ClusterCase):
         n = self.member("n1").start()
         alert = ("-q", "x", "-more-than", "0", "-notify", self.hook)
         rules = pathlib.Path(self.where, "rules.yaml")
-        rules.write_text(f"receivers:\n  - name: ops\n    notify: [{self.hook}]\n    set: {{token.file: {self.secret}}}\n", encoding="ascii")
+        rules.write_text(f"receivers:\n  - name: ops\n    notify: [{self.hook}]\n    set: {{token.file: {self.secret}}}\n",
+                         encoding="ascii")
         rules.chmod(0o644)
         self.assert_refused(n, "standing", "add", "out", self.output)
         self.assert_refused(n, "standing", "add", "out", "-set", "ca.file=" + self.secret, self.hook)
@@ -190,7 +193,8 @@ class RootNode(cluster.ClusterCase):
     def test_a_webhook_to_the_node_itself_does_not_count_as_root(self):
         n = self.member("n1").start()
         inner = {"question": "q=x", "more_than": 0, "notify": [self.hook], "settings": {"token.file": self.secret}}
-        outer = {"question": "q=x", "more_than": 0, "notify": [f"http://{n.api}/standing/alert/_test"], "template": json.dumps(inner)}
+        outer = {"question": "q=x", "more_than": 0, "notify": [f"http://{n.api}/standing/alert/_test"],
+                 "template": json.dumps(inner)}
         status, body = ask(n.api, "POST", "/standing/alert/_test", body=json.dumps(outer))
         self.assertEqual(status, 200, body)
         self.assertIn("400", json.loads(body)["told"][0]["error"])

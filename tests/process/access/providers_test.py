@@ -100,7 +100,8 @@ class UserInfo(ProviderCase):
         n = self.start(USERINFO)
         valid = self.sso.user_info
         for self.sso.user_info, cause in ((valid | {"sub": "00u2"}, "different sub"), (valid | {"sub": None}, "different sub"),
-                                          (valid | {"groups": {"shop-devs": {}}}, KEYS), ("a.signed.response", "not a JSON object"),
+                                          (valid | {"groups": {"shop-devs": {}}}, KEYS),
+                                          ("a.signed.response", "not a JSON object"),
                                           (valid | {"padding": "x" * (1 << 20)}, "1 MiB")):
             self.assertIn(cause, self.ana.sign_in(n))
         self.sso.user_info = valid
@@ -209,7 +210,8 @@ class LoginBehindProxy(LoginCase):
 
     def test_the_sign_in_its_renewal_and_its_revocation_use_the_proxy(self) -> None:
         oklog.until(self.tunnels, "the node to fetch the keys")
-        self.assertIn("http://USER:PASSWORD@", self.do("login", "-oidc.ca", self.ca, "-oidc.proxy", self.proxy.url, code=1).stderr)
+        refused = self.do("login", "-oidc.ca", self.ca, "-oidc.proxy", self.proxy.url, code=1)
+        self.assertIn("http://USER:PASSWORD@", refused.stderr)
         self.assertIn("expected http://", self.do("login", "-oidc.proxy", "env", code=2).stderr)
         self.sign_in()
         self.age(3600)

@@ -64,7 +64,8 @@ class ServiceField(AlertCase):
         self.assertNotIn("label_rules", self.do("alert", "list"))
         self.do("alert", "pause", "errors")
         self.do("alert", "resume", "errors")
-        self.do("config", "apply", "-", "-yes", stdin=self.do("config", "export").replace("more-than: 0", "more-than: 0\n    over: 9m"))
+        changed = self.do("config", "export").replace("more-than: 0", "more-than: 0\n    over: 9m")
+        self.do("config", "apply", "-", "-yes", stdin=changed)
         self.assertEqual(json.loads(self.n.get("/documents/alert/errors")[2])["document"]["question"], saved)
         oklog.until(lambda: self.firing("errors") == {"nginx", "db", "cart"}, "an alert for each service")
 
