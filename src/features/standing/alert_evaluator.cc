@@ -137,6 +137,7 @@ void alert_evaluator::forget_future() {
 
 void alert_evaluator::follow_clock_step(duration step) {
   const std::int64_t step_ms = whole_ms(step);
+  has_clock_stepped_ = true;
   if (step_ms < 0) set_back_from_ = last_pass_ - step_ms;
   forget_future();
   for (auto& [about, a] : alerts_) {
@@ -527,10 +528,11 @@ void alert_evaluator::review(const alert_key& about, live_alert& a, const measur
   const bool ever = !a.is.held.empty();
   const time_range_ms last = ever ? a.is.held.last() : time_range_ms();
   if (a.is.fires()) {
-    if (ever && by.at < last.end + by.quiet) return;
-    if (rule_.more_than && !rule_.of_calc()) {
+    if (rule_.more_than && !rule_.of_calc() && about.starts_with('=') && !has_clock_stepped_) {
       a.covered_to = end_of_first_incident(a.is, by.quiet + delay_ + resolution_slack_ms);
+      if (last.begin >= a.covered_to) unfired_.add(last);
     }
+    if (ever && by.at < last.end + by.quiet) return;
     // The previous hours may have ended while no node was running the rule.
     const bool hours_ended = std::max(fired_ms(a.is), last.end) < period.begin;
     resolve(about, a, now, hours_ended ? reason_hours_ended : "");

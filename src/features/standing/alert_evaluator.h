@@ -123,7 +123,7 @@ class alert_evaluator final : public alert_source {
     alert_record is;
     std::int64_t noted_end = 0;  // When the condition last held, as of the last save.
     bool too_few_lines = false;
-    // An interrupted job may have sent a resolution at this time, and failed before saving that.
+    // An earlier job may have sent a resolution at this time, which this job does not know about.
     std::int64_t covered_to = INT64_MAX;
   };
   // The times against which an alert is evaluated.
@@ -189,6 +189,7 @@ class alert_evaluator final : public alert_source {
   std::set<std::string> suspected_silent_;
   time_range_set unfired_;
   bool has_passed_time_ = false;
+  bool has_clock_stepped_ = false;
   std::set<alert_key> changed_;
   std::set<std::pair<alert_key, std::int64_t>> used_starts_;
   std::set<std::string> newly_seen_;

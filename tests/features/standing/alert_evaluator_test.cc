@@ -334,6 +334,19 @@ TEST_CASE(
   CHECK(judge.pending_notices().size() == 2);
 }
 
+TEST_CASE("alert: a new incident is reported if the last one may have been resolved meanwhile (A1)",
+          "[standing]") {
+  const std::int64_t second_line = GENERATE(15'000, 30'000);
+  told_people people(rule_of(R"("more_than":0)"));
+  people.come(0);
+  people.pass_to(1000);
+  people.now_ = start + second_line + 1000;
+  people.restart();
+  people.come(second_line);
+  people.tick();
+  CHECK(people.judge().take_unfired().empty() == (second_line == 15'000));
+}
+
 TEST_CASE(
     "alert: an absence alert that another node sent during the confirming query is not sent again "
     "(A4)",

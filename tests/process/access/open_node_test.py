@@ -53,8 +53,7 @@ class HostNames(oklog.Case):
     def test_aliases_pushes_and_health_checks_keep_working(self):
         self.start("-ui.url", "https://ui.example/logs")
         for name in ("localhost", "localhost.", "127.0.0.1", "[::1]", "10.1.2.3", "oklog", "a.localhost", "nas.LOCAL",
-                     "nas.local.",
-                     "host.docker.internal", "nas.home.arpa", "UI.example", socket.gethostname()):
+                     "nas.local.", "host.docker.internal", "nas.home.arpa", "UI.example", socket.gethostname()):
             self.assertEqual(self.under(name)[0], 200, name)
         for host in ("logs.example", f"logs.example:{self.port + 1}"):
             self.assertEqual(ask(self.n.api, "GET", QUERY, {"Host": host})[0], 200, host)

@@ -73,7 +73,7 @@ test("standing: the chart of an alert on a function has the window that started 
   const { version } = mock.documents.put("alert", "slow", { question: "q=done", over: "5m", calc: "p95(took)", above: "2" });
   mock.documents.running = [{ kind: "alert", name: "slow", version, state: "running", alerts: [{ state: "firing", since: ago(7), count: 5 }] }];
   const w = await Watched.open(browser, home + "?q=tea");
-  const request = w.page.waitForRequest(/calc=p95/);
+  const request = w.page.waitForRequest(/store\/calc\?.*calc=p95.*&buckets=/);
   await w.page.locator("#firing button").first().click();
   const asked = new URL((await request).url()).searchParams;
   const [from, to] = [Date.parse(asked.get("from")!), Date.parse(asked.get("to")!)];

@@ -37,8 +37,8 @@ class metric_queries::job {
   env::awaitable<result<std::string>> run(std::size_t memory) {
     begun_ = env_.clock.boot();
     const match_sources sources = owner_.matches_.as_one_query("loki-metric");
-    const format_set formats = sources.formats();
-    const auto make_plan = [&] { return plan(formats); };
+    // The pool needs a copy of the formats, because they may change meanwhile.
+    const auto make_plan = [this, formats = sources.formats()] { return plan(formats); };
     CO_TRY(co_await env::offload(env_.loop, make_plan));
     for (range_count& one : ranges_) {
       CO_TRY(co_await count(sources, one, memory));
