@@ -142,7 +142,7 @@ TEST_CASE("K73: errors and requests stay entries when any two logs share a strea
         for (const std::size_t step : {std::size_t{1000}, 1 + random.below(4)}) {
           const entry_list entries = entries_of_growing_log(written, format, step);
           INFO((format != nullptr ? format->name() : "auto") << ", " << step << " lines at a time");
-          CHECK(first_missing(wanted, failures_and_requests(entries)) == "");
+          CHECK_THAT(first_missing(wanted, failures_and_requests(entries)), Catch::Equals(""));
         }
       }
     }

@@ -25,8 +25,8 @@ TEST_CASE("audit log: a flood displaces no other entries, and its size is report
     return true;
   });
   const auto count = [&lines](std::string_view part) -> std::size_t {
-    return std::ranges::count_if(
-        lines, [part](const std::string& line) { return line.find(part) != std::string::npos; });
+    const auto has_part = [part](const std::string& line) { return line.find(part) != line.npos; };
+    return static_cast<std::size_t>(std::ranges::count_if(lines, has_part));
   };
   const auto change = [&log](const std::string& who, std::size_t number, unsigned status,
                              bool is_outsider = false) {

@@ -6,6 +6,7 @@
 #include "cmd/oklog/query/query.h"
 #include "cmd/oklog/query/request.h"
 #include "cmd/oklog/verbs.h"
+#include "oklog/base/json.h"
 #include "oklog/base/size_text.h"
 #include "oklog/query/terminal.h"
 
