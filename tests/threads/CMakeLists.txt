@@ -2,7 +2,7 @@
 # They are all in the long tier.
 set(fail_on_races ${CMAKE_CURRENT_SOURCE_DIR}/fail-on-races)
 
-set(unit_tests env/limited_call env/log_queue env/real env/side_thread env/thread_pool store/block_building)
+set(unit_tests env/limited_call env/log_queue env/real env/side_thread env/thread_pool env/worlds store/block_building)
 list(TRANSFORM unit_tests REPLACE ".+" "${CMAKE_SOURCE_DIR}/tests/\\0_test.cc")
 add_executable(threads_test ${unit_tests})
 target_link_libraries(threads_test PRIVATE Catch2::Catch2WithMain oklog_store oklog_sim)
