@@ -80,7 +80,8 @@ oklog_histories(clients.more   long 450 --seed 10000017 --count 484 --minutes 10
 oklog_histories(combined       full 60  --seed 11000001 --count 20)
 oklog_histories(combined.more  long 600 --seed 11000021 --count 980 --minutes 15)
 oklog_histories(aimed          full 40  --seed 11500001 --count 12)
-oklog_histories(rules          full 20  --seed 11000001 --count 12 --features rules,remedies FAIL_ON "restored backups: 0")
+oklog_histories(rules          full 20  --seed 11000001 --count 12 --features rules,remedies)
+set_tests_properties(cluster.rules PROPERTIES PASS_REGULAR_EXPRESSION "restored backups: [1-9]" FAIL_REGULAR_EXPRESSION FAILED)
 
 # Within ten minutes, seeds from all ranges must reach nine in ten of the branches that are marked with REACHED.
 oklog_histories(branches long 600 --mix --count 100000 --minutes 10 --branches 90)
