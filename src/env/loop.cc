@@ -58,11 +58,13 @@ class real_alarm final : public alarm {
 real_loop::real_loop(unsigned pool_threads, unsigned cores)
     : helpers_(cores - 1, helper_niceness),
       pool_(std::max(pool_threads, 1U), 0),
-      searchers_(cores, search_niceness) {}
+      searchers_(cores, search_niceness),
+      upkeepers_(cores, search_niceness) {}
 
 real_loop::~real_loop() {
   pool_.stop();
   searchers_.stop();
+  upkeepers_.stop();
 }
 
 asio::any_io_executor real_loop::executor() {
@@ -82,7 +84,7 @@ awaitable<void> real_loop::sleep(duration d) {
 }
 
 awaitable<void> real_loop::run_on_pool(std::function<void()> work, lane on) {
-  const pool_call call{on == lane::search ? searchers_ : pool_};
+  const pool_call call{on == lane::prompt ? pool_ : on == lane::search ? searchers_ : upkeepers_};
   co_await asio::async_initiate<const asio::use_awaitable_t<>, void()>(call, asio::use_awaitable,
                                                                        std::move(work));
 }

@@ -20,7 +20,7 @@ class real_loop final : public scheduler, private helper_pool {
   awaitable<void> sleep(duration d) override;
   awaitable<void> run_on_pool(std::function<void()> work, lane on) override;
   unsigned pool_threads(lane on) const override {
-    return on == lane::search ? searchers_.threads_max() : pool_.threads_max();
+    return on == lane::prompt ? pool_.threads_max() : searchers_.threads_max();
   }
   helper_pool& helpers() override { return *this; }
 
@@ -35,6 +35,7 @@ class real_loop final : public scheduler, private helper_pool {
   thread_pool helpers_;  // Jobs post to it, so it must outlive the other pools.
   thread_pool pool_;
   thread_pool searchers_;
+  thread_pool upkeepers_;
 };
 
 }  // namespace oklog::env

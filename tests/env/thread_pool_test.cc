@@ -6,11 +6,14 @@
 #include <unistd.h>
 
 #include <atomic>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
 #include <catch2/catch.hpp>
 #include <future>
 #include <latch>
 
 #include "env/cores.h"
+#include "env/loop.h"
 #include "env/real_helpers.h"
 #include "testing/sim/disk.h"
 
@@ -165,4 +168,17 @@ TEST_CASE("cores: the smallest quota of the enclosing cgroups applies, rounded u
     disk.plant_file("/sys/fs/cgroup/cpu/one/cpu.cfs_quota_us", "200000\n");
     CHECK(env::cores_within_quota(disk, 64) == 4);
   }
+}
+
+TEST_CASE("lanes: with one core, a search runs while a long background task is running", "[env]") {
+  env::real_loop loop(1, 1);
+  std::promise<void> searched;
+  std::future_status seen = std::future_status::deferred;
+  const auto upload = [&] { seen = searched.get_future().wait_for(std::chrono::seconds(10)); };
+  const auto search = [&] { searched.set_value(); };
+  namespace asio = boost::asio;
+  asio::co_spawn(loop.context(), loop.run_on_pool(upload, env::lane::upkeep), asio::detached);
+  asio::co_spawn(loop.context(), loop.run_on_pool(search, env::lane::search), asio::detached);
+  loop.context().run();
+  CHECK(seen == std::future_status::ready);
 }

@@ -34,6 +34,7 @@ using awaitable = boost::asio::awaitable<T>;
 enum class lane {
   prompt,  // what somebody waits for who is not to wait for searches
   search,  // on threads of their own, of lower priority where the system has any
+  upkeep,  // Long background tasks have threads like those of searches, so they never block one.
 };
 
 // A call that is still to come. Its end takes it back.

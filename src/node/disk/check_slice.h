@@ -16,7 +16,7 @@ inline env::awaitable<result<std::uint64_t>> check_slice(env::environment env, s
                                                          pace& tempo) {
   const std::uint64_t before = check.bytes_read();
   const auto step = [&check] { return check.step(check_slice_bytes); };
-  const auto read = co_await env::offload(env.loop, step, env::lane::search);
+  const auto read = co_await env::offload(env.loop, step, env::lane::upkeep);
   if (!read) co_return read.error();
   const std::uint64_t bytes = check.bytes_read() - before;
   co_await tempo.spend(bytes);

@@ -45,7 +45,7 @@ env::awaitable<void> column_forecast::update() {
   const std::vector<segment_ptr> segments = store_.log().live();
   const std::uint64_t seed = env_.random.next();
   const auto estimate = [&] { return estimate_column_saving(segments, seed); };
-  saving_ = co_await env::offload(env_.loop, estimate, env::lane::search);
+  saving_ = co_await env::offload(env_.loop, estimate, env::lane::upkeep);
   estimated_ = env_.clock.boot();
 }
 

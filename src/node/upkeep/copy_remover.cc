@@ -293,7 +293,7 @@ env::awaitable<api::holding> copy_remover::has_records(partition where, some_rec
   const std::vector<segment_ptr> sound = log_.sound_members(where);
   const erased_ptr listed = log_.erasures().in_force()->listed;
   const auto look = [&] { return hold(sound, records, *listed); };
-  const auto held = co_await env::offload(env_.loop, look, env::lane::search);
+  const auto held = co_await env::offload(env_.loop, look, env::lane::upkeep);
   if (held && !*held) gaps_.note(where, records.min, records.max);
   if (!held) {
     env_.log.warn("cannot look up the lines that another store wants to compare",

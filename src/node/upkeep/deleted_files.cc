@@ -60,7 +60,7 @@ env::awaitable<void> deleted_files::restore_found() {
     auto job = log_.begin_restore(segment);
     if (!job) continue;  // The next check finds the file again.
     const auto copy = [&job] { job->run(); };
-    co_await env::offload(env_.loop, copy, env::lane::search);
+    co_await env::offload(env_.loop, copy, env::lane::upkeep);
     if (const result<> done = log_.end_restore(*job); !done) {
       errors.push_back(done.error());
       continue;

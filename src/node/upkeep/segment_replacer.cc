@@ -197,7 +197,7 @@ env::awaitable<result<bool>> segment_replacer::replaceable(segment_ptr bad) {
     if (in_partition || of_hour.size() <= others.size()) return in_partition;
     return hold_all_of(of_hour, *bad, *listed, &disk_error);
   };
-  const auto held = co_await env::offload(env_.loop, look, env::lane::search);
+  const auto held = co_await env::offload(env_.loop, look, env::lane::upkeep);
   log_unreadable_block(env_.log, *bad, disk_error);
   if (!held) {
     env_.log.warn("cannot compare a damaged segment with other segments",
@@ -211,7 +211,7 @@ env::awaitable<bool> segment_replacer::write_anew(segment_ptr bad, rebuild what,
   auto job = log_.begin_anew(bad->name, what);
   if (!job) co_return false;
   co_await env::offload(
-      env_.loop, [&job] { job->run(); }, env::lane::search);
+      env_.loop, [&job] { job->run(); }, env::lane::upkeep);
   const auto done = log_.end_anew(std::move(*job));
   // Mostly for good: a block is bad. It may have been one reading, though.
   const bool first = a.retry.failures() == 0;
@@ -228,7 +228,7 @@ env::awaitable<result<bool>> segment_replacer::pass_on_labels(segment_ptr bad) {
   const erased_ptr listed = log_.erasures().in_force()->listed;
   std::string disk_error;
   const auto look = [&] { return hold_records_of(others, *bad, *listed, &disk_error); };
-  result<bool> held = co_await env::offload(env_.loop, look, env::lane::search);
+  result<bool> held = co_await env::offload(env_.loop, look, env::lane::upkeep);
   log_unreadable_block(env_.log, *bad, disk_error);
   if (!held) {
     env_.log.warn("cannot compare a damaged segment with other segments",
@@ -241,7 +241,7 @@ env::awaitable<result<bool>> segment_replacer::pass_on_labels(segment_ptr bad) {
     auto job = log_.begin_relabel(s->name, bad);
     if (!job) continue;  // it has just been merged
     const auto write = [&job] { job->run(); };
-    co_await env::offload(env_.loop, write, env::lane::search);
+    co_await env::offload(env_.loop, write, env::lane::upkeep);
     const result<> done = log_.end_anew(std::move(*job));
     if (!done) {
       env_.log.warn("cannot copy the labels of a damaged segment to its replacement",

@@ -49,7 +49,7 @@ env::awaitable<result<>> visit_span(env::environment env, object_search& search,
     for (scan_work& piece : work) {
       co_await search.fetch(piece.blocks());
       const auto run = [&] { piece.run(); };
-      co_await env::offload(env.loop, run, env::lane::search);
+      co_await env::offload(env.loop, run, env::lane::upkeep);
     }
     s.absorb(std::move(work));
     while (s.has_output()) s.take_records(take);

@@ -26,7 +26,7 @@ env::awaitable<result<segment_ptr>> download_object(env::environment env, client
   copy->file = std::make_shared<data_file>();
   copy->file->path = object.key();
   const auto create = [&] { return make_nameless_file(env.fs, dir, "object.tmp"); };
-  CO_TRY_LET(copy->file->file, co_await env::offload(env.loop, create, env::lane::search));
+  CO_TRY_LET(copy->file->file, co_await env::offload(env.loop, create, env::lane::upkeep));
   for (std::uint64_t at = 0; at < copy->file_bytes; at += download_piece_bytes) {
     const byte_range range{at, std::min(download_piece_bytes, copy->file_bytes - at)};
     CO_TRY_LET(const fetched_range got, co_await reader.get(object.key(), range));
@@ -34,7 +34,7 @@ env::awaitable<result<segment_ptr>> download_object(env::environment env, client
       co_return fail(errc::conflict, "the object was uploaded again while it was being read");
     }
     const auto append = [&] { return copy->file->file->append(got.bytes); };
-    CO_TRY(co_await env::offload(env.loop, append, env::lane::search));
+    CO_TRY(co_await env::offload(env.loop, append, env::lane::upkeep));
   }
   co_return segment_ptr(std::move(copy));
 }
@@ -59,7 +59,7 @@ env::awaitable<result<std::optional<object_name>>> rewrite_object(env::environme
     source.sound.clear();  // Done here because closing a large unlinked file is slow.
     return made;
   };
-  CO_TRY_LET(const partition_file file, co_await env::offload(env.loop, make, env::lane::search));
+  CO_TRY_LET(const partition_file file, co_await env::offload(env.loop, make, env::lane::upkeep));
   if (!file.file) co_return name;
   name = name_object(object.name.where, file.digest, file.labels);
   if (*name == object.name)

@@ -194,7 +194,7 @@ env::awaitable<result<>> bucket_verifier::read_object(run& r, const bucket::stor
     const bucket::byte_range range{at, std::min(api::verify_piece_bytes, end - at)};
     CO_TRY_LET(const auto piece, co_await context_.client.get(object.key(), range));
     co_await env::offload(
-        context_.env.loop, [&] { hash.update(piece.bytes); }, env::lane::search);
+        context_.env.loop, [&] { hash.update(piece.bytes); }, env::lane::upkeep);
     r.so_far.done.bytes += range.size;
     co_await r.tempo.spend(range.size);
   }

@@ -46,7 +46,7 @@ env::awaitable<void> cache_cleaner::clean() {
   if (!survey->contents && running < context_.options.timing.listing_every()) co_return;
   if (survey != survey_) {
     const auto collect = [&] { return harmless_keys(*survey); };
-    harmless_ = co_await env::offload(context_.env.loop, collect, env::lane::search);
+    harmless_ = co_await env::offload(context_.env.loop, collect, env::lane::upkeep);
     survey_ = survey;
   }
   const result<> cleaned = co_await context_.cache.keep_only(harmless_);

@@ -110,7 +110,7 @@ env::awaitable<result<>> uploader::upload(const catalogue_partition& p) {
   const std::string& dir = context_.store.options().log.path;
   const ulid unique{env.random.next() >> 3, env.random.next()};
   const auto make = [&] { return make_partition_file(env.fs, dir, unique, segments); };
-  CO_TRY_LET(partition_file file, co_await env::offload(env.loop, make, env::lane::search));
+  CO_TRY_LET(partition_file file, co_await env::offload(env.loop, make, env::lane::upkeep));
   if (!file.file) co_return result<>{};
   if (const auto whole = undamaged_object(p.where, file)) {
     ledger_.note_merged(p, *whole, 0);

@@ -49,7 +49,7 @@ env::awaitable<result<>> source_reader::read(const std::vector<source_range>& ra
       }
       return {};
     };
-    CO_TRY(co_await env::offload(env_.loop, take_all, env::lane::search));
+    CO_TRY(co_await env::offload(env_.loop, take_all, env::lane::upkeep));
     first += bytes.size();
   }
   co_return result<>();
@@ -61,7 +61,7 @@ env::awaitable<result<>> source_reader::fetch(const source_range& range, std::st
     const auto read = [&] {
       return local->file->file->read_at(range.offset, out.data(), out.size());
     };
-    const result<std::size_t> got = co_await env::offload(env_.loop, read, env::lane::search);
+    const result<std::size_t> got = co_await env::offload(env_.loop, read, env::lane::upkeep);
     if (got && *got == range.size) co_return result<>();
     local->file->doubt(got ? "the file is shorter than expected" : got.error().what);
   }

@@ -109,7 +109,7 @@ class week_build {
       choose_id_table_sizes(head, keys.counts(), layout.columns(), options_.part_bytes);
       return encode_week_head(head);
     };
-    CO_TRY_LET(encoded_head encoded, co_await env::offload(env_.loop, finish, env::lane::search));
+    CO_TRY_LET(encoded_head encoded, co_await env::offload(env_.loop, finish, env::lane::upkeep));
     built_.name = encoded.name;
     head_bytes_ = std::move(encoded.bytes);
     const week_id_table table(head, built_.name, layout.columns());
@@ -183,7 +183,7 @@ class week_build {
     for (std::uint64_t size = 0; size < bytes;) {
       const bool cancelled = co_await env::is_cancelled();
       if (cancelled) co_return fail(errc::cancelled, "building the weekly index was cancelled");
-      CO_TRY_LET(size, co_await env::offload(env_.loop, next_size, env::lane::search));
+      CO_TRY_LET(size, co_await env::offload(env_.loop, next_size, env::lane::upkeep));
     }
     CO_TRY(co_await client_.put(std::move(key), *output_, bytes));
     built_.bytes += bytes;

@@ -103,7 +103,7 @@ directory_sweeper::known_file& directory_sweeper::memory_of(const unused_file& f
 env::awaitable<std::vector<leftover>> directory_sweeper::sweep(erasures_ptr erasures, bool due) {
   std::vector<leftover> left;
   const auto list = [this] { return list_unused_files(env_.fs, dir_); };
-  auto files = co_await env::offload(env_.loop, list, env::lane::search);
+  auto files = co_await env::offload(env_.loop, list, env::lane::upkeep);
   if (!files) {
     env_.log.warn("cannot list files that may contain erased lines", {{"err", files.error().what}});
     left.emplace_back().obstacle =
@@ -182,7 +182,7 @@ env::awaitable<result<>> directory_sweeper::compare(const unused_file& file, kno
     return sound ? look_through_trash(env_.fs, file.dir, file.name, news)
                  : look_through_file(env_.fs, file.dir, file.name, news);
   };
-  CO_TRY_LET(erased_findings found, co_await env::offload(env_.loop, look, env::lane::search));
+  CO_TRY_LET(erased_findings found, co_await env::offload(env_.loop, look, env::lane::upkeep));
   std::erase_if(once, [&found](const ulid& id) { return found.late.erase(id) == 0; });
   known.matched_by = std::move(once);
   co_return co_await remember(known, erasures, std::move(found));
@@ -198,7 +198,7 @@ env::awaitable<bool> directory_sweeper::rewrite(const unused_file& file, known_f
     return trash ? erase_from_trash(env_.fs, dir_, file.name, *listed)
                  : erase_from_file(env_.fs, dir_, file.dir, file.name, *listed);
   };
-  const auto bytes = co_await env::offload(env_.loop, work, env::lane::search);
+  const auto bytes = co_await env::offload(env_.loop, work, env::lane::upkeep);
   if (trash) store_->end_sweep(file.name, bytes ? *bytes : file.bytes);
   if (!bytes && bytes.error().code != errc::not_found) {
     if (known.failure.empty()) {

@@ -100,7 +100,7 @@ env::awaitable<result<>> queue_sweeper::compare(const queued_file& file, known_f
   if (known.compared_with == erasures) co_return result<>{};
   const erasures_in_force news = news_for(known, *erasures);
   const auto look = [&] { return look_through_blocks(file.blocks, news); };
-  CO_TRY_LET(erased_findings found, co_await env::offload(env_.loop, look, env::lane::search));
+  CO_TRY_LET(erased_findings found, co_await env::offload(env_.loop, look, env::lane::upkeep));
   known.blocks = file.blocks.size();
   co_return co_await remember(known, erasures, std::move(found));
 }

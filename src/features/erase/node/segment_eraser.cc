@@ -84,7 +84,7 @@ env::awaitable<void> segment_eraser::work_gently(std::function<void()> work) {
     work();
     took = env_.clock.boot() - begun;
   };
-  co_await env::offload(env_.loop, timed, env::lane::search);
+  co_await env::offload(env_.loop, timed, env::lane::upkeep);
   if (searching_()) searched_until_ = env_.clock.boot() + gap_between_searches;
   if (env_.clock.boot() >= searched_until_) co_return;
   const duration rest = std::min(took * rest_for_each_work, eraser_rests_longest);
