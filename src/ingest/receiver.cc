@@ -108,7 +108,7 @@ boot_time receiver::sync_due() const {
 }
 
 boot_time receiver::seal_due() const {
-  return open_->empty() ? boot_time::max() : open_since_ + batch_age_max;
+  return open_->empty() ? boot_time::max() : open_due_;
 }
 
 void receiver::drop_written(std::uint64_t serial) {
@@ -124,7 +124,7 @@ batch_ptr receiver::copy_open() const {
 }
 
 void receiver::begin_record(modality how, boot_time now) {
-  if (open_->empty()) open_since_ = now;
+  if (open_->empty()) open_due_ = now + batch_age_max;
   if (how == modality::fast) return;
   const boot_time due = how == modality::grouped ? now + group_age_max : now;
   open_sync_due_ = open_durable_ ? std::min(open_sync_due_, due) : due;

@@ -23,6 +23,19 @@ bool has_queued_segments(whole_nodes& nodes) {
 
 }  // namespace
 
+TEST_CASE("a push with ack=fast is acknowledged no later than a durable one", "[node]") {
+  whole_nodes nodes(1);
+  nodes.start_all();
+  nodes.world.run_for(5s);
+  const auto time_of = [&](const std::string& ack) {
+    const duration began = nodes.world.elapsed();
+    for (int i = 0; i < 20; ++i)
+      REQUIRE(nodes.post(0, "/ingest/lines?ack=" + ack, ack + std::to_string(i) + "\n") == 200);
+    return nodes.world.elapsed() - began;
+  };
+  CHECK(time_of("fast") <= time_of("durable"));
+}
+
 TEST_CASE("K50: a healthy cluster replicates a push or a session's line in about a second",
           "[node]") {
   whole_nodes nodes(3);

@@ -86,6 +86,8 @@ class receiver {
   void seal_aged(boot_time now);
   // The same, only where it holds lines for which a sync is due.
   void seal_waiting(boot_time now);
+  // Makes the open batch due within `group_age_max`, because a sender waits until it is written.
+  void seal_soon(boot_time now) { open_due_ = std::min(open_due_, now + group_age_max); }
 
   std::uint64_t next_serial() const { return open_serial_; }  // of what comes next
   bool open_empty() const { return open_->empty(); }
@@ -145,7 +147,7 @@ class receiver {
   std::uint64_t open_serial_ = 1;
   bool open_durable_ = false;
   std::uint32_t sealed_durable_ = 0;
-  boot_time open_since_{};
+  boot_time open_due_{};
   boot_time open_sync_due_{};  // where it is durable
   std::deque<sealed_batch> sealed_;
   line_screen* screen_ = nullptr;

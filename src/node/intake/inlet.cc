@@ -367,6 +367,10 @@ env::awaitable<api::push_response> inlet::answer_once_safe(hash128 key, const pu
   const env::environment& env = in_.environment();
   const kept_mark mark = what.mark;
   const bool needs_replicas = mark.as == promise::replicated && mark.serial != mark.before;
+  if (mark.as == promise::fast && mark.serial == in_.log().inbox().next_serial()) {
+    in_.log().inbox().seal_soon(env.clock.boot());
+    in_.received();
+  }
   auto keeping = needs_replicas ? release_until_safe(mark, release) : until_safe(mark);
   const duration left = std::max(until - env.clock.boot(), duration(1));
   const auto kept = co_await env::with_timeout(env.loop, left, "the disk", std::move(keeping));
