@@ -15,7 +15,7 @@
 
 namespace oklog::fuzzed_variables {
 
-// Each of these forms needs one of the guards in variable_guards.cc.
+// Each of these forms needs a rule in digit_rules.cc or a guard in variable_guards.cc.
 inline std::vector<std::string> sensitive_forms() {
   return {
       "10:00:00 INFO done err=# took=##ms user=~ request=^",

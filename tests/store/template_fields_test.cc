@@ -4,6 +4,7 @@
 
 #include "oklog/query/line_templates.h"
 #include "oklog/query/reading/earlier_rules.h"
+#include "store/example_variants.h"
 #include "store/fuzzed_variables.h"
 #include "store/scan/series/block_levels.h"
 #include "store/summary/summarize.h"
@@ -70,6 +71,14 @@ TEST_CASE("K63: variables that a parser interprets never change a level or a sum
       saved += compare_with_single_lines(maker.lines(form, fully_listed_lines));
   }
   CHECK(saved > 5000);
+}
+
+TEST_CASE("K63: the digit rules agree with the parsers on every digit of their examples",
+          "[store]") {
+  std::size_t saved = 0;
+  for (const std::string& example : test::parser_examples())
+    saved += compare_with_single_lines(test::digit_variants(example));
+  CHECK(saved > 15'000);
 }
 
 TEST_CASE("K63: random templates have the same levels and summaries as their lines", "[store]") {

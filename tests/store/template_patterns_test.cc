@@ -4,6 +4,7 @@
 
 #include "oklog/columns/encoder.h"
 #include "oklog/segment/block.h"
+#include "store/example_variants.h"
 #include "store/pattern_fuzzer.h"
 #include "store/scan/block_pattern_counts.h"
 #include "store/scan/columns/template_groups.h"
@@ -86,6 +87,18 @@ TEST_CASE("K64: lines get their own patterns and levels, whatever their variable
     std::vector<std::uint32_t> some = block.all;
     std::erase_if(some, [&](std::uint32_t) { return random.chance(2, 3); });
     compare_with_single_lines(block, some);
+  }
+}
+
+TEST_CASE("K64: the digit rules agree with the patterns on every digit of the parsers' examples",
+          "[store]") {
+  column_rules rules;
+  columns::encoder encoder(rules, 1);
+  for (const std::string& example : test::parser_examples()) {
+    const std::vector<std::string> lines = test::digit_variants(example);
+    if (lines.size() == 1) continue;
+    template_block block(encoder, join_with(lines, "\n") + "\n");
+    compare_with_single_lines(block, block.all);
   }
 }
 

@@ -4,9 +4,9 @@
 #include <array>
 
 #include "oklog/base/text.h"
-#include "oklog/query/level.h"
 #include "oklog/query/level_members.h"
 #include "query/fields/byte_class.h"
+#include "query/fields/digit_rules.h"
 #include "query/fields/failed_request.h"
 #include "query/fields/variable_marks.h"
 
@@ -23,8 +23,8 @@ constexpr auto property_results = [] {
     results[0][c] = c;
     results[1][c] = c >= '0' && c <= '9' ? 1 : 0;
     results[2][c] = c == '0' ? 1 : 0;
-    results[3][c] = c <= '5' ? 1 : 0;
-    results[4][c] = c == '5' ? failed_status_bit : (c >= '1' && c <= '4' ? 1 : 0);
+    results[3][c] = c <= minute_digit_max ? 1 : 0;
+    results[4][c] = c == failed_status_digit ? failed_status_bit : (c >= '1' && c <= '4' ? 1 : 0);
   }
   return results;
 }();
@@ -38,10 +38,10 @@ constexpr bool is_variable_mark(char c) {
 }
 
 // Returns true for syntax that gives digits a meaning wherever they are, or that hides their
-// context: several lines, colours, numeric escapes, CEF, LEEF and the structured data of syslog.
+// context: several lines, colours, numeric codes and the structured data of syslog.
 bool has_unguarded_syntax(std::string_view marked) {
-  const auto has = [marked](auto part) { return marked.find(part) != marked.npos; };
-  if (has('\n') || has('\x1b') || has("\\u") || has("\\x") || (has('|') && has("EF:"))) return true;
+  if (marked.find('\n') != marked.npos || marked.find('\x1b') != marked.npos) return true;
+  if (has_numeric_codes(marked)) return true;
   return marked.find('=', marked.find(" [", marked.find(">0 "))) != marked.npos;
 }
 
@@ -149,32 +149,18 @@ class variable_guards::planner {
     return after() == '\\' && !is_quote(at(text_.find_first_not_of('\\', end_)));
   }
 
-  // Matches "error: 7" and "ERROR+2". program_head may see only a prefix of the variable there.
-  bool follows_level() const {
-    std::size_t end = run_begin(begin_, [](char c) { return c == ' ' || c == ':'; });
-    if (before() == '+' || before() == '-') {
-      end = begin_ - 1;
-    } else if (text_.substr(end, begin_ - end).find(':') == text_.npos) {
-      return false;
-    } else if (is_variable_mark(at(end - 1))) {
-      return true;
-    }
-    const std::size_t word = run_begin(end, is_letter);
-    return level_of_word(text_.substr(word, end - word)) != line_level::none;
+  digit_rules rules() const {
+    return find_digit_rules({begin_ > 0 ? text_.substr(0, begin_) : "\n",
+                             end_ < text_.size() ? text_.substr(end_) : "\n", brace_ < begin_,
+                             begin_ < tabs_end_});
   }
 
   bool may_be_status() const {
     if (before() == '/' && is_upper(before(2))) return true;  // Squid writes TCP_MISS/503.
-    if (end_ - begin_ != 3 || before() == '.' || after() == '.') return false;
+    if (end_ - begin_ != status_digits || before() == '.' || after() == '.') return false;
     const bool is_milliseconds =
         before() == ',' && is_variable_mark(before(2)) && before(4) == ':' && begin_ < brace_;
     return !is_milliseconds && !is_letter(before()) && !is_letter(after());
-  }
-
-  // A leading zero makes a JSON number invalid.
-  bool may_be_json_number() const {
-    return brace_ < begin_ && is_one_of_bytes(before(), " \t\r:,[-") &&
-           is_one_of_bytes(after(), " \t\r,}].eE");
   }
 
   // first_forwarded_address() accepts only valid addresses.
@@ -199,42 +185,35 @@ class variable_guards::planner {
   }
 
   void guard_number() {
-    constexpr std::size_t overflow_digits_min = 10;
     const std::size_t size = end_ - begin_;
     const bool is_escaped = is_near_escape();
-    if (size >= 3 && (is_escaped || may_be_status())) guard(begin_, property::status_class);
-    // Single digits are severities (%LINK-3-UPDOWN), versions (<13>1) and marks (-1 in HAProxy).
-    const bool is_priority = before() == '<' && after() == '>';
-    const bool is_facility = is_lower(before()) && after() == '.' && is_letter(after(2));
-    const bool is_cometbft = before() == '[' && is_upper(before(2));
-    const bool precedes_request = size == 3 && begin_ > time_end_ && begin_ < request_ &&
-                                  may_be_status();  // is_known_status() reads all three digits.
-    if (size == 1 || precedes_request || is_escaped || is_exact_[begin_] != 0 || is_priority ||
-        is_facility || is_cometbft || (size >= overflow_digits_min && follows_level())) {
+    const bool is_status = size >= status_digits && (is_escaped || may_be_status());
+    if (is_status) guard(begin_, property::status_class);
+    // is_known_status() reads all three digits.
+    const bool precedes_request =
+        is_status && size == status_digits && begin_ > time_end_ && begin_ < request_;
+    if (size == 1 || precedes_request || is_escaped || is_exact_[begin_] != 0) return guard_value();
+    const digit_rules digits = rules();
+    const bool is_long = size >= overflowing_digits;
+    if (size <= digits.exact_bytes_max || (digits.may_be_facility && is_lower(before())) ||
+        (is_long && digits.is_near_offset)) {
       return guard_value();
     }
-    if (before() == ':' && is_variable_mark(before(2))) guard(begin_, property::is_minute);
+    if (digits.may_be_minute) guard(begin_, property::is_minute);
     const bool in_address = may_be_in_address();
-    if (in_address || may_be_json_number()) guard(begin_, property::is_zero);
+    if (in_address || digits.may_be_json_number) guard(begin_, property::is_zero);
     if (in_address && size == 3) guard_limit(UINT8_MAX);
-    if (size >= overflow_digits_min && before() != '.') guard_limit(UINT32_MAX);
+    if (is_long && before() != '.') guard_limit(UINT32_MAX);
   }
 
   void guard_id() {
+    const digit_rules digits = rules();
     const bool follows_tag = is_one_of_bytes(before(), "[/") && is_upper(before(2));
-    if (is_exact_[begin_] != 0 || may_be_in_duration() || follows_tag || is_near_escape() ||
-        follows_level()) {
+    if (digits.exact_bytes_max == any_value_size || digits.is_near_offset || follows_tag ||
+        is_exact_[begin_] != 0 || may_be_in_duration() || is_near_escape()) {
       return guard_value();
     }
-    // A digit may begin the time of an access log, a time zone, the next number of a list or a
-    // fraction, or the numeric time that zap writes before a tab.
-    const bool is_signed = is_one_of_bytes(before(), "+-") && !is_lower(before(2));
-    const std::size_t comma = before() == ' ' ? 2 : 1;
-    const bool is_listed =
-        is_one_of_bytes(before(comma), ",:") && is_one_of_bytes(before(comma + 1), "012- ");
-    if (before() == '[' || is_signed || is_listed || begin_ < tabs_end_) {
-      guard(begin_, property::is_digit);
-    }
+    if (digits.first_byte_matters) guard(begin_, property::is_digit);
     if (after() == ':') guard(end_ - 1, property::is_digit);  // has_clock() and "main.c:17:"
   }
 

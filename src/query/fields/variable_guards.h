@@ -1,6 +1,6 @@
 // Determines which properties of a template's variables can alter a line's level or field names, or
-// move its values. Whenever a parser starts to depend on the value of a digit, or on the order of
-// digits and letters in an ID, it needs a guard here (rule K63).
+// move its values (rule K63). It applies digit_rules.h, and also protects the names and positions
+// of fields.
 #pragma once
 
 #include <cstdint>

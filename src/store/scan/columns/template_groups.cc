@@ -8,29 +8,21 @@
 #include "oklog/base/text.h"
 #include "oklog/columns/line_forms.h"
 #include "oklog/query/field_texts.h"
-#include "oklog/query/level_members.h"
 #include "oklog/query/value_dictionary.h"
+#include "query/fields/digit_rules.h"
 #include "query/patterns/pattern_builder.h"
 #include "query/patterns/shape_bytes.h"
 
 namespace oklog {
 namespace {
 
-constexpr std::size_t status_digits = 3;
-constexpr std::size_t overflowing_digits = 10;  // Such a number may not fit in 32 bits.
 constexpr std::size_t opaque_id_bytes_min = 8;
-constexpr std::size_t any_value_size = SIZE_MAX;
 
 // Describes what the parsers can learn about a variable at one position of a template.
-struct variable_guard {
+struct variable_guard : digit_rules {
   std::uint32_t column = 0;
   columns::column_type type = columns::column_type::text;
-  std::size_t exact_bytes_max = 0;  // A value of at most this size may be interpreted.
-  bool is_word = false;             // The value cannot be a part of a number, time or address.
-  bool first_byte_matters = false;  // It matters whether an ID begins with a digit.
-  bool may_be_minute = false;
-  bool may_be_json_number = false;
-  bool may_be_facility = false;
+  bool is_word = false;  // The value cannot be a part of a number, time or address.
   bool varies = false;  // If false, the outline is the same in every line of the template.
 };
 
@@ -65,52 +57,21 @@ bool ends_in_colour(std::string_view literal) {
   return literal.find_first_not_of("[0123456789;:?", literal.rfind('\x1b') + 1) == literal.npos;
 }
 
-// Returns true before the number in `"level":30`, and before the count in `error: 0`.
-bool follows_level(std::string_view before, bool in_json) {
-  const std::string_view front = without_trailing(before, " \t\r:");
-  if (front.size() == before.size() && !in_json) return false;
-  if (before.substr(front.size()).find(':') != before.npos &&
-      level_of_word(suffix_while(front, is_letter)) != line_level::none) {
-    return true;
-  }
-  const auto in_key = [](char c) { return is_letter(c) || c == '_' || c == '.' || c == '@'; };
-  const std::string_view key = suffix_while(without_trailing(before, " \t\r:\"'\\"), in_key);
-  return in_json && level_use_of(key, '"') == level_use::key;
-}
-
 // `before` and `after` are the constant text next to the variable, or a line feed at either end of
 // the line. An empty text therefore means that another variable is adjacent.
 variable_guard guard_between(std::string_view before, std::string_view after, bool in_json,
                              bool has_tab) {
-  variable_guard guard;
   if (before.empty() || after.empty() || is_alphanumeric(before.back()) || is_digit(after[0]) ||
-      before.back() == '\\' || follows_level(before, in_json)) {
-    guard.exact_bytes_max = any_value_size;
-    return guard;
+      before.back() == '\\') {
+    return {{.exact_bytes_max = any_value_size}};
   }
-  const char mark = before.back();
+  variable_guard guard{find_digit_rules({before, after, in_json, has_tab})};
   const std::string_view front = before.substr(0, before.size() - 1);
-  // These guard "%LINK-3-UPDOWN", a proxy's "-1", syslog's "<13>1", and CometBFT's "I[2026".
-  if (mark == '-' || mark == '/' || mark == '>') guard.exact_bytes_max = 1;
-  if (mark == '<') guard.exact_bytes_max = 3;
-  if (mark == '[' && ends_with_any(front, "DIWEF")) guard.exact_bytes_max = any_value_size;
-
-  const std::string_view joined = without_trailing(before, " ,.:+-");
-  const bool follows_number = joined.empty() || is_digit(joined.back());
   const bool follows_name =
       ends_with_any(front, "\"'") || suffix_while(front, is_letter).size() > 1;
   const bool continues_number = ends_with_any(before, ",.:+-") && !follows_name;
-  const bool follows_offset = follows_number && before.find(':', joined.size()) != before.npos;
-  guard.is_word = !continues_number && !follows_offset && !is_letter(after[0]) && after[0] != ':' &&
-                  !after.starts_with("):");
-  // The first byte matters in a time in brackets, a list of numbers, an exception's name, and in
-  // the numeric time that zap writes before a tab.
-  const bool begins_word = mark != '/' && mark != '_' && mark != '-';
-  guard.first_byte_matters = mark == '[' || (follows_number && before.ends_with(", ")) ||
-                             (begins_word && (has_tab || starts_with_any(after, "._$\\")));
-  guard.may_be_minute = mark == ':' && follows_number;
-  guard.may_be_json_number = in_json && before != ":";
-  guard.may_be_facility = after[0] == '.';  // As in "local7.err".
+  guard.is_word = !continues_number && !guard.is_near_offset && !is_letter(after[0]) &&
+                  after[0] != ':' && !after.starts_with("):");
   return guard;
 }
 
@@ -194,10 +155,11 @@ char* write_outline(const variable_guard& guard, std::string_view value, char* o
   } else {
     bool at_minute = guard.may_be_minute;
     for (const char c : value) {
-      *out++ = !is_digit(c) ? c : at_minute && c > '5' ? '9' : '0';
+      *out++ = !is_digit(c) ? c : at_minute && c > minute_digit_max ? '9' : '0';
       at_minute = c == ':';
     }
-    const bool may_be_failed_status = value.size() == status_digits && value[0] == '5';
+    const bool may_be_failed_status =
+        value.size() == status_digits && value[0] == failed_status_digit;
     const bool has_leading_zero = guard.may_be_json_number && value[0] == '0';
     *out = static_cast<char>(masked + (may_be_failed_status ? 1 : has_leading_zero ? 2 : 0));
   }
@@ -226,13 +188,13 @@ bool has_one_outline(const columns::reader& block, const variable_guard& guard,
 }
 
 // Returns true if a parser may see other text around a variable, or another value, than the
-// template has. The causes are escapes, the numeric separator of a LEEF event, and the pair that
-// is removed before a pattern is computed.
+// template has. The causes are escapes, numeric codes, and the pair that is removed before a
+// pattern is computed.
 bool may_be_rewritten(std::string_view line) {
   for (std::size_t at = line.find('\\'); at != line.npos; at = line.find('\\', at + 1)) {
-    if (starts_with_any(line.substr(at + 1), "nrtux")) return true;
+    if (starts_with_any(line.substr(at + 1), "nrt")) return true;
   }
-  if (line.find('|') != line.npos && line.find("LEEF") != line.npos) return true;
+  if (has_numeric_codes(line)) return true;
   static const byte_finder pair(" " + std::string(sent_level_key) + "=");
   const std::size_t at = pair.find(line);
   const std::size_t next =

@@ -1,6 +1,6 @@
 // Groups the lines of a template block that the code for patterns and levels cannot tell apart
-// (rule K64). If that code starts to depend on the digits of a line in a new way, it needs a guard
-// in template_groups.cc.
+// (rule K64). If that code starts to depend on the digits of a line in a new way, it needs a rule
+// in query/fields/digit_rules.h.
 //
 // The lines of a group have the same template, and their variables have the same sizes and letters.
 // They differ only in hexadecimal IDs and in digits that no parser interprets. The parsers take the
