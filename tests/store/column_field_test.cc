@@ -263,3 +263,32 @@ TEST_CASE(
   CHECK(field.parts().empty());
   CHECK(field.read(e.block, field_name("trace_id")).error().code == errc::io);
 }
+
+TEST_CASE("url_path is read from the columns of a path that has a method") {
+  const std::string request = R"({"method":"GET","path":"\/a\u003fb=1"})";
+  const std::vector<std::string> others{
+      request,
+      R"({"path":"/var/log/a?b"})",
+      R"({"method":null,"path":"/b?c"})",
+      R"({"method":{"name":"GET"},"path":"/b?c"})",
+      R"({"method":"GET","path":["/a","/b"]})",
+      R"({"method":"GET","path":17})",
+      R"({"path":"/x","message":"method=GET path=/y?z"})",
+      R"(path=/y?z method=PUT)",
+      R"(10.0.0.1 - - [02/Jan/2027:10:00:00 +0000] "GET /c?d HTTP/1.1" 200 5 "-" "-" path=/e?f)",
+      R"(10.0.0.1 - - [02/Jan/2027:10:00:00 +0000] "GET /c?d HTTP/1.1" 200 5 "-" "-")"};
+  const std::vector<std::string> names{"url_path"};
+  for (const std::string& first : others) {
+    for (const std::string& second : others) {
+      const std::array lines{request, first, second};
+      const std::string text = numbered_lines(30, [&](int i) { return lines.at(i % 3); });
+      encoded e(text);
+      CHECK_THAT(field_comparison().difference(e.block, text, names), Catch::Equals(""));
+    }
+  }
+  encoded e(numbered_lines(300, [&](int) { return request; }));
+  column_field field;
+  REQUIRE(field.read(e.block, field_name("url_path")));
+  REQUIRE(field.parts().size() == 1);
+  CHECK(field.parts()[0].shape == field_layout::coded);  // Rebuilt lines would give texts.
+}

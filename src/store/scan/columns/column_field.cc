@@ -138,16 +138,31 @@ result<> column_field::add_from_text(const field_name& name) {
   return {};
 }
 
-// Only positional paths are read from columns, because a key named `path` also needs a `method`.
+// A key named `path` gives this field only if its line also has a `method`.
 result<> column_field::add_url_paths(const field_name& name) {
   TRY_LET(const bool is_valid, has_valid_columns(*block_, "path"));
   if (!named_.empty() || !is_valid) return add_from_text(name);
-  find_columns("path");
-  for (const std::uint32_t column : named_) {
-    if (block_->columns()[column].kind != value_kind::head) return add_from_text(name);
+  const auto any_column = [this](std::string_view field, const auto& test) {
+    find_columns(field);
+    return std::ranges::any_of(named_, [&](std::uint32_t i) { return test(block_->columns()[i]); });
+  };
+  const auto is_nested = [](const column_info& column) {
+    return column.kind == value_kind::container || column.name.find('[') != column.name.npos;
+  };
+  std::vector<bool> has_method;
+  if (any_column("path", [](const column_info& c) { return c.kind != value_kind::head; })) {
+    if (any_column("path", is_nested) || any_column("method", is_nested))
+      return add_from_text(name);
+    TRY(add_named_columns());
+    TRY_LET(has_method, lines_with_field());
+    parts_.clear();
+    find_columns("path");
+    TRY(block_->occurrences(named_, places_));
+    const auto is_request = [&](const columns::occurrence& at) { return has_method[at.line]; };
+    if (std::ranges::all_of(places_, is_request)) has_method.clear();
   }
   cuts_queries_ = true;
-  TRY(add_named_columns());
+  TRY(has_method.empty() ? add_named_columns() : add_line_by_line(has_method));
   TRY(add_wrapped_lines(name));
   return whole_ == no_column ? result<>() : add_whole_lines(name);
 }
@@ -203,7 +218,7 @@ result<> column_field::add_column(std::uint32_t column) {
   return {};
 }
 
-result<> column_field::add_line_by_line() {
+result<> column_field::add_line_by_line(const std::vector<bool>& keyed_lines) {
   TRY(block_->occurrences(named_, places_));
   unread_.assign(block_->columns().size(), {});
   for (const std::uint32_t column : named_) {
@@ -212,10 +227,18 @@ result<> column_field::add_line_by_line() {
   }
   source& s = next_source(no_column);
   valueless_.clear();
+  const auto is_key = [this](const columns::occurrence& place) {
+    return block_->columns()[place.column].kind != value_kind::head;
+  };
   for (auto first = places_.begin(); first != places_.end();) {
     const auto end = std::find_if(first, places_.end(),
                                   [first](const auto& place) { return place.line != first->line; });
+    const std::size_t before = s.texts.size();
     take_line({first, end}, s);
+    if (!keyed_lines.empty() && !keyed_lines[first->line] && std::any_of(first, end, is_key)) {
+      s.texts.resize(before);
+      s.lines.resize(before);
+    }
     first = end;
   }
   add_texts_and_valueless(s.lines, no_column, &source::lines);
@@ -251,7 +274,7 @@ void column_field::take_line(std::span<const columns::occurrence> places, source
     if (has_container) {
       valueless_.push_back(line);
     } else if (head) {
-      out.texts.push_back(*head);
+      out.texts.push_back(decoded(value_kind::head, *head));
     }
   }
   out.lines.resize(out.texts.size(), line);
@@ -380,8 +403,8 @@ void column_field::add_part(field_layout shape, std::size_t size, bool repeats) 
 }
 
 std::string_view column_field::decoded(value_kind kind, std::string_view value) {
-  if (cuts_queries_) return without_url_query(value);
-  return kind == value_kind::quoted ? memory_.decoded(value) : value;
+  if (kind == value_kind::quoted) value = memory_.decoded(value);
+  return cuts_queries_ ? without_url_query(value) : value;
 }
 
 result<std::span<const field_entry>> column_field::entries(const field_part& part) {

@@ -86,7 +86,8 @@ class column_field {
   result<bool> add_levels();
   result<bool> columns_are_independent();
   result<> add_column(std::uint32_t column);
-  result<> add_line_by_line();
+  // If `keyed_lines` is not empty, keys count only in those lines.
+  result<> add_line_by_line(const std::vector<bool>& keyed_lines = {});
   void take_line(std::span<const columns::occurrence> places, source& out);
   result<> add_whole_lines(const field_name& name);
   result<> add_wrapped_lines(const field_name& name);
