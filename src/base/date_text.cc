@@ -151,6 +151,7 @@ half_of_day localized_half_of_day(std::string_view text) {
   };
   take_space();
   if (!is_letter(c.peek()) && (c.peek() & 0x80) == 0) return {};
+  if (c.peek() == 'Z' || c.peek() == 'U') return {};  // These begin the most common time zones.
   bool is_afternoon = fold_ascii(c.peek()) == 'p';
   const auto* const word = std::ranges::find_if(
       words, [&c](std::string_view one) { return one[0] == c.peek() && c.take_text(one); });
@@ -331,6 +332,7 @@ bool ends_as_day(const date_scan& c, date_text& date) {
 
 // "21.12.2026 - 14:03", "December 21, 2026 at 2:03 PM".
 void pass_joining_word(date_scan& c) {
+  if (is_digit(c.peek())) return;
   for (const std::string_view word : {"- ", "-- ", "at ", "um "}) {
     if (c.take_text(word)) return;
   }

@@ -16,10 +16,10 @@ constexpr auto shortcut_names = std::to_array<std::string_view>(
      "copy-block",       "check-labels",      "probe-columns",     "count-streams",
      "count-values",     "aggregate-columns", "column-patterns",   "table-from-columns",
      "selected-rows",    "check-statistics",  "count-text",        "row-scan",
-     "coarse-ids",       "required-words",    "whole-ids",         "template-fields",
-     "template-regex",   "table-from-rows",   "template-patterns", "overlap-check",
-     "cut-at-limit",     "growing-ranges",    "store-totals",      "deferred-requests",
-     "cached-catalogs",  "reuse-indexes"});
+     "coarse-ids",       "required-words",    "whole-ids",         "format-words",
+     "format-levels",    "template-fields",   "template-regex",    "table-from-rows",
+     "template-patterns", "overlap-check",    "cut-at-limit",      "growing-ranges",
+     "store-totals",     "deferred-requests", "cached-catalogs",   "reuse-indexes"});
 static_assert(shortcut_names.size() == shortcut_count);
 
 constexpr auto decline_phrases = std::to_array<std::string_view>(

@@ -99,6 +99,7 @@ result<> summary_page::read(std::string table) {
   bytes_reader in(table_);
   bytes_reader texts(take_text(in));
   while (texts.ok() && !texts.at_end()) values_.push_back(take_text(texts));
+  entries_.reserve(std::min(every_name_->size(), in.left() / 2));
   shares_.reserve(in.left() / 2);  // Avoid reallocation, because entries point into `shares_`.
   for (std::size_t block = 0; in.ok() && !in.at_end(); ++block) {
     const std::uint64_t step = in.take_varint();

@@ -4,6 +4,7 @@
 
 #include "oklog/base/prng.h"
 #include "store/erasing_store.h"
+#include "store/summary/summary_judge.h"
 #include "store/write/column_maker.h"
 #include "store/write/topic_merge.h"
 
@@ -458,4 +459,31 @@ TEST_CASE(
   CHECK(writer.encoded_blocks() > 0);
   REQUIRE(writer.finish());
   CHECK(writer.published().at(0).footer.digest.count == services);
+}
+
+TEST_CASE("L14: a summary lists no levels if the stream's format changes one of them", "[store]") {
+  const auto lists_levels = [](const char* format, const std::string& word) {
+    stream_labels labels;
+    std::vector<label> pairs{{"app", "other"}};
+    labels.add(2, std::make_shared<const label_set>(pairs));
+    if (format != nullptr) {
+      pairs = {{"app", "db"}, {"oklog.format", format}};
+      labels.add(1, std::make_shared<const label_set>(pairs));
+    }
+    plain_records records;
+    for (std::uint64_t n = 0; n < 200; ++n) {
+      const std::string text = "2027-01-02 10:00:00.120 UTC [7] a@b " + (n == 150 ? word : "LOG");
+      records.push_back({ulid::make(first_ms + n, 1 + n % 2, n), "pods", text + ":  done"});
+    }
+    sorting_store store;
+    store.take(records, labels);
+    store.settle();
+    const auto blocks = store.log().snapshot(ulid_min, ulid_max).blocks(ulid_min, ulid_max);
+    REQUIRE(blocks.front().summaries);
+    return std::ranges::all_of(blocks, lists_format_levels);
+  };
+  CHECK(lists_levels("postgresql", "ERROR"));
+  CHECK_FALSE(lists_levels("postgresql", "FEHLER"));
+  CHECK(lists_levels("sshd", "FEHLER"));
+  CHECK_FALSE(lists_levels(nullptr, "FEHLER"));  // The stream may get its labels later.
 }

@@ -695,6 +695,7 @@ TEST_CASE("L14: no shortcut changes a result that depends on a log format", "[st
     }
   }
   CHECK(affected > trials_for_formats().size() / 2);
+  CHECK(all_runs.count_of(shortcut::format_words) > 0);
 }
 
 TEST_CASE("L14: a log format leaves the shortcuts on for the fields that it lacks", "[store]") {
@@ -709,8 +710,66 @@ TEST_CASE("L14: a log format leaves the shortcuts on for the fields that it lack
                              trial{trial_kind::lines, {{"where", "status=418"}}}}) {
     CHECK(blocks_read(asked, true) == blocks_read(asked, false));
   }
-  const trial by_upstream{trial_kind::lines, {{"where", "upstream=nowhere.example.com"}}};
-  CHECK(blocks_read(by_upstream, true) > blocks_read(by_upstream, false));
+  // A condition on another field still rules blocks out, and so do the words of a format's value.
+  const trial paths{trial_kind::counts, {{"where", "status=418"}, {"by", "url_path"}}};
+  CHECK(blocks_read(paths, true) == blocks_read(paths, false));
+  for (const char* const key : {"where", "search"}) {
+    const std::string other = key[0] == 's' ? " OR client=nobody.example.com" : "";
+    const trial absent{trial_kind::lines, {{key, "upstream=nowhere.example.com" + other}}};
+    const trial any{trial_kind::lines, {{"where", "upstream"}}};
+    CHECK(blocks_read(absent, true) < blocks_read(any, true) / 2);
+  }
+}
+
+TEST_CASE("L14: stored levels and the index never change a result with a built-in format",
+          "[store]") {
+  using enum trial_kind;
+  const std::map<std::uint64_t, std::string> formats{
+      {0, "postgresql"}, {1, "postgresql"}, {2, "postgresql"}, {3, "tomcat"},     {4, "redis"},
+      {5, "systemd"},    {6, "sshd"},       {7, "django"},     {8, "mysql-error"}, {9, "php-fpm"}};
+  const std::vector<std::string> plain{
+      "2027-01-02 10:00:00.120 UTC [7] shop@shop LOG:  duration: 1234.500 ms  statement: select 1",
+      "2027-01-02 10:00:00.120 UTC [7] \x1b[1manna\x1b[0m@shop ERROR:  no \x1b[1msuch\x1b[0m table",
+      "2027-01-02 10:00:00.120 UTC [7] x5f2c9a0be1d3476c8890aabbccddeeff@shop LOG:  checkpoint"};
+  std::vector<trial> trials{
+      {counts, {{"by", "level"}}},
+      {counts, {{"by", "level"}, {"every", "600000"}}},
+      {counts, {{"calc", "percent(level>=warn)"}, {"by", "app"}}},
+      {patterns, {}},
+      {census, {{"detail", "0"}}},
+      {census, {{"detail", "1"}}},
+      {series, {{"logql", R"(sum by (detected_level) (count_over_time({app=~".+"} [10m])))"}}}};
+  const parameters filters{{"where", "level>=error"},         {"where", "user=anna"},
+                           {"where", "message=no such table"}, {"where", "duration=1234.500ms"},
+                           {"where", "statement~^SELECT|1$"},  {"where", "user~0be1d3476c"},
+                           {"search", "user=anna OR level=fatal"}};
+  for (const auto& filter : filters) trials.push_back({lines, {filter}});
+  for (const bool has_samples : {false, true}) {
+    prng random(std::uint64_t{Catch::rngSeed()} * 100 + 80);
+    const auto rewrite = [&](pod_layouts::pod_line& line) {
+      const auto format = formats.find(line.id.stream());
+      if (format == formats.end()) return;
+      std::vector<std::string> texts = plain;
+      if (has_samples && random.chance(1, 8))
+        texts = format_sample_texts(*format_set().find(format->second));
+      std::string text = texts[random.below(texts.size())];
+      line = {line.topic, line.id, text.substr(0, text.find('\n'))};
+    };
+    const auto encoding =
+        has_samples ? std::nullopt : std::optional(service_files::encoding::templates);
+    varied_store store(random, has_samples, false, encoding, formats, rewrite);
+    const opened_store used_before = store.open();
+    query_profile all_runs;
+    for (const trial& asked : trials) {
+      INFO("samples: " << has_samples << ", query: " << describe_trial(asked));
+      const trial_query prepared(asked, store.erased());
+      trial_comparison comparison(prepared, store, all_runs);
+      comparison.compare_all(used_before);
+      CHECK(comparison.has_matches());
+    }
+    CHECK(all_runs.count_of(shortcut::format_levels) > 0);
+    CHECK(all_runs.count_of(shortcut::format_words) > 0);
+  }
 }
 
 TEST_CASE("shortcuts: every shortcut is used, and none changes the result of any kind of query",
@@ -741,6 +800,7 @@ TEST_CASE("shortcuts: every shortcut is used, and none changes the result of any
     const auto s = static_cast<shortcut>(i);
     INFO(name(s) << " must succeed at least once");
     if (s == shortcut::template_patterns) continue;  // The next test has template blocks.
+    if (s == shortcut::format_words || s == shortcut::format_levels) continue;  // See L14 above.
     // Only merges reuse indexes, which block_building_test.cc compares with new ones.
     if (!distributed.has(s) && s != shortcut::reuse_indexes) CHECK(all_runs.count_of(s) > 0);
   }
@@ -785,7 +845,8 @@ TEST_CASE("shortcuts: template blocks get the shortcuts of text blocks, with the
     }
   }
   const shortcut_set unused{shortcut::store_totals, shortcut::deferred_requests,
-                            shortcut::cached_catalogs, shortcut::copy_block};
+                            shortcut::cached_catalogs, shortcut::copy_block,
+                            shortcut::format_words,    shortcut::format_levels};
   for (std::size_t i = 0; i < shortcut_count; ++i) {
     const auto s = static_cast<shortcut>(i);
     INFO(name(s) << " must succeed at least once");

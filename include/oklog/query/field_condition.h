@@ -29,6 +29,12 @@ struct condition_text {
 };
 condition_text split_condition(std::string_view text);
 
+// The words that a line must contain if a log format is to give it the value of a condition.
+struct format_words {
+  matcher lines;
+  needed literals;
+};
+
 class field_condition {
  public:
   // `ignore_case` applies to the value. A bad condition fails with `invalid` and an explanation.
@@ -70,6 +76,11 @@ class field_condition {
   // column, a log format or the field's fallback value. Without the topic, the fallback is only
   // approximated.
   bool may_hold_unwritten(const record_origin& origin) const;
+  // Returns null if no format has the field, or if its value requires no words. Every line that
+  // has words() also has these.
+  const format_words* words_in_formats() const;
+  // Returns true if the stream's format provides the field, and a match needs words_in_formats().
+  bool needs_format_words(const label_set* labels) const;
   // Like holds(), but needs no topic. `unwritten` must be the exact result of may_hold_unwritten().
   truth holds_in_stream(field_reader& reader, const label_set* labels, bool unwritten,
                         std::string_view text) const;

@@ -10,6 +10,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "oklog/base/find_bytes.h"
 #include "oklog/query/derived_labels.h"
@@ -120,11 +121,11 @@ class field_name {
   std::optional<std::string_view> fallback(const record_origin& origin) const;
   // Returns true if the value is computed from the whole line, so no summary or column stores it.
   bool is_computed() const { return is_pattern() || extracted_ != nullptr || has_forced_format_; }
-  // Returns the stream's log format if it can provide this field, or else null. Summaries, columns
-  // and filters know nothing of such a field, so each line must be read (rule L14).
+  // Returns the stream's log format if it can provide this field, or else null. Summaries and
+  // columns know nothing of such a field (rule L14).
   const log_format* format_for(const label_set* labels) const;
   // Returns true if format_for() can return a format for some stream.
-  bool may_have_format() const { return allows_format_ && formats_.may_have_field(name_); }
+  bool may_have_format() const { return !providers_.empty(); }
   // Returns true if both names were made with the same choice of formats.
   bool shares_formats_with(const field_name& other) const;
   bool asks_labels() const { return labels_; }
@@ -152,7 +153,7 @@ class field_name {
   bool may_be_alias_;
   std::uint32_t label_rules_;
   format_choice formats_;
-  bool allows_format_;
+  std::vector<const log_format*> providers_;  // The formats that can give this field.
   bool has_forced_format_;  // True if the query applies a format with this field to all streams.
   bool written_;
   byte_finder last_part_;

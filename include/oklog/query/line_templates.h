@@ -29,6 +29,8 @@ class line_templates {
 
   // Returns one entry for each record. The result is valid until the next call.
   std::span<const grouped_line> group(const batch& records);
+  // Does the same, but puts no line in a group.
+  std::span<const grouped_line> list(const batch& records);
 
  private:
   struct state;

@@ -44,6 +44,8 @@ enum class shortcut : std::uint8_t {
   coarse_ids,
   required_words,
   whole_ids,
+  format_words,
+  format_levels,
   template_fields,
   template_regex,
   table_from_rows,

@@ -33,6 +33,7 @@ class tally final : public aggregate {
   void add_known(std::string_view value, std::uint32_t span, std::uint64_t lines) {
     values_.add(value, span, lines);
   }
+  void prefetch(std::string_view value) const { values_.prefetch(value); }
   void merge(const aggregate& table) override;
   void pack(std::string& out) const override;
   bool unpack(bytes_reader& in) override;

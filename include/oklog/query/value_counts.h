@@ -31,6 +31,7 @@ class value_counts {
   explicit value_counts(std::uint32_t spans, std::size_t values_max = values_counted_max);
 
   void add(std::string_view value, std::uint32_t span, std::uint64_t lines);
+  void prefetch(std::string_view value) const { values_.prefetch(value); }
   // The first time bucket of `other` is added to the bucket `first_span`, and so on.
   void add(const value_counts& other, std::uint32_t first_span = 0);
   // Serializes the counts. unpack() requires an empty object and returns false for invalid bytes.

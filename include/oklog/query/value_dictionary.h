@@ -18,6 +18,8 @@ class value_dictionary {
   // than add() for callers that remember the number and can tolerate duplicates.
   std::uint32_t append(std::string_view value);
   std::optional<std::uint32_t> find(std::string_view value) const;
+  // Starts to load the memory in which a later lookup of `value` will begin.
+  void prefetch(std::string_view value) const;
 
   // The result is valid until the next add().
   std::string_view operator[](std::uint32_t number) const {

@@ -71,6 +71,7 @@ class where_clause {
     const label_set* by = nullptr;  // The matching or first label set. Null if unknown.
     condition_bits unwritten = 0;   // The `open` conditions that pass may_hold_unwritten().
     search_state tests = {};        // The state of the search's tests.
+    condition_bits formatted = 0;   // The `unwritten` conditions that pass needs_format_words().
     // Returns the conditions in `open` that can only hold if the text contains their words().
     condition_bits by_words() const { return open & ~unwritten; }
   };

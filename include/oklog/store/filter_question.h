@@ -26,8 +26,9 @@ class filter_question {
   // Returns the candidates in which a match could only begin or end inside an ID.
   result<block_set> only_within_longer_ids(const block_set& candidates, const needed& literals);
   // Returns the candidates that lack the words that condition number `test` of `search` requires.
+  // `has_format` means that a log format may provide its field.
   result<block_set> lacking_words(const search_filter& search, std::size_t test,
-                                  const block_set& candidates);
+                                  const block_set& candidates, bool has_format = false);
   // Returns how many literals were looked up with the shortcut whole-ids.
   std::size_t whole_id_lookups() const { return whole_id_lookups_; }
 

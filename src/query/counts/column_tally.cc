@@ -13,7 +13,12 @@ void column_tally::add(std::span<const coded_field> fields, std::span<const std:
   groups_ = fields.size() > 1 ? &pairs_ : fields[0].encoded;
   if (fields.size() > 1) return add_pairs(fields, lines);
   const coded_field& field = fields[0];
-  for (const std::string_view value : field.loose) values_->add_known(cut_value(value), span, 1);
+  // Loose values rarely repeat, so the table is usually much larger than the processor's cache.
+  constexpr std::size_t lookahead = 8;
+  for (std::size_t i = 0; i < field.loose.size(); ++i) {
+    if (i + lookahead < field.loose.size()) values_->prefetch(field.loose[i + lookahead]);
+    values_->add_known(cut_value(field.loose[i]), span, 1);
+  }
   lines = lines.first(lines.size() - field.loose.size());
   lines_.resize(field.encoded->size());
   for (const coded_field::counted_value& value : field.counted) {

@@ -27,6 +27,11 @@ std::optional<std::uint32_t> value_dictionary::find(std::string_view value) cons
   return s.number == unused ? std::nullopt : std::optional(s.number);
 }
 
+void value_dictionary::prefetch(std::string_view value) const {
+  if (slots_.empty()) return;
+  __builtin_prefetch(&slots_[static_cast<std::uint32_t>(xxh3_64(value)) & (slots_.size() - 1)]);
+}
+
 std::size_t value_dictionary::slot_of(std::string_view value, std::uint32_t hash) const {
   const std::size_t mask = slots_.size() - 1;
   for (std::size_t at = hash & mask;; at = (at + 1) & mask) {

@@ -13,6 +13,7 @@
 
 #include "oklog/base/ascii.h"
 #include "oklog/base/error_cause.h"
+#include "oklog/base/text.h"
 #include "oklog/query/csv_columns.h"
 #include "oklog/query/matcher.h"
 #include "oklog/query/needed.h"
@@ -125,6 +126,7 @@ struct field_condition::parts {
   std::optional<pattern_set> patterns;
   std::optional<network_set> networks;
   field_needs needs;
+  std::optional<format_words> in_formats;
 
   bool fits(std::string_view v) const {
     if (op == sign::none) return true;
@@ -172,9 +174,25 @@ struct field_condition::parts {
     if (negated || name.is_level() || !name.asks_text() || name.is_computed()) return;
     if (op == sign::equal) needs = needs_of_value(value, ignore_case);
     if (op == sign::match) needs = needs_of_regex(value, ignore_case);
+    if (name.may_have_format()) find_format_words();
     if (!needs.words.empty() || !name.is_written()) return;
     needs.any_case = false;
     needs.words.push_back(name.last_part());
+  }
+
+  // A format's value may be a whole message with coloured words, so each word is sought separately.
+  void find_format_words() {
+    match_options options{.ignore_case = needs.any_case};
+    for (const std::string& run : needs.words) {
+      for (const std::string_view word : split(run, ' ')) {
+        if (word.size() > 1) options.also.emplace_back(word);
+      }
+    }
+    if (options.also.empty()) return;
+    result<matcher> lines = matcher::make({}, options);
+    if (!lines) return;  // There are too many words.
+    oklog::needed literals = oklog::needed::of(*lines);
+    in_formats = format_words{std::move(*lines), std::move(literals)};
   }
 
   result<> take_value(std::string_view v, bool ignore_case) {
@@ -306,6 +324,16 @@ bool field_condition::may_hold_unwritten(const record_origin& origin) const {
   }
   const std::optional<std::string_view> service = name().fallback(origin);
   return !service || fits(*service) || p_->fits_former_service(origin);
+}
+
+const format_words* field_condition::words_in_formats() const {
+  return p_->in_formats ? &*p_->in_formats : nullptr;
+}
+
+bool field_condition::needs_format_words(const label_set* labels) const {
+  const log_format* const format = p_->in_formats ? name().format_for(labels) : nullptr;
+  return format != nullptr && format->quotes_field(name().name()) &&
+         !has_column(*labels, name().name());
 }
 
 truth field_condition::holds_in_stream(field_reader& reader, const label_set* labels,

@@ -140,16 +140,24 @@ field_name::field_name(std::string_view name, const extraction& extracted)
       may_be_alias_(!extracted_ && name == service_field),
       label_rules_(extracted.label_rules()),
       formats_(extracted.formats()),
-      allows_format_(labels_ && text_ && is_open_to_formats(name_, nullptr)),
+      providers_(labels_ && text_ && is_open_to_formats(name_, nullptr)
+                     ? formats_.with_field(name_)
+                     : std::vector<const log_format*>()),
       has_forced_format_(formats_.is_forced() && format_for(nullptr) != nullptr),
       written_(!is_computed() && !level_ && !is_head_field(without_wrappers(name_)) &&
                !may_be_escaped(last_part_of(name_))),
       last_part_(last_part_of(name_)) {}
 
 const log_format* field_name::format_for(const label_set* labels) const {
-  const log_format* const format = allows_format_ ? formats_.format_of(labels) : nullptr;
-  const bool provides = format != nullptr && format->has_field(name_);
-  return provides && is_open_to_formats(name_, visible_labels(labels)) ? format : nullptr;
+  if (providers_.empty()) return nullptr;
+  auto format = providers_.begin();
+  if (!formats_.is_forced()) {
+    const std::string* const named = format_label_of(labels);
+    if (named == nullptr) return nullptr;
+    format = std::ranges::find(providers_, *named, &log_format::name);
+    if (format == providers_.end()) return nullptr;
+  }
+  return labels == nullptr || visible_labels(labels)->find(name_) == nullptr ? *format : nullptr;
 }
 
 bool field_name::shares_formats_with(const field_name& other) const {

@@ -80,12 +80,17 @@ void line_templates::state::drop_single_lines() {
 line_templates::line_templates() : state_(std::make_unique<state>()) {}
 line_templates::~line_templates() = default;
 
+std::span<const grouped_line> line_templates::list(const batch& records) {
+  state_->lines.clear();
+  records.for_each([this](const record_view& r) { state_->lines.push_back({r.text}); });
+  return state_->lines;
+}
+
 std::span<const grouped_line> line_templates::group(const batch& records) {
   // Finding the guards costs about as much as parsing a line.
   constexpr std::uint32_t template_lines_min = 3;
   state& s = *state_;
-  s.lines.clear();
-  records.for_each([&s](const record_view& r) { s.lines.push_back({r.text}); });
+  list(records);
   std::vector<state::known_template> templates = s.number_templates(records.text());
   for (state::known_template& one : templates) {
     one.is_guarded = one.lines >= template_lines_min && one.guards.plan(one.marked);

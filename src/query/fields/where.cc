@@ -199,6 +199,7 @@ where_clause::choice where_clause::ask(const label_set* labels, bool negated) co
     } else if (holds == truth::unknown && one.name().asks_text()) {
       c.open |= condition_bits{1} << i;
       if (one.may_hold_unwritten({{}, labels})) c.unwritten |= condition_bits{1} << i;
+      if (one.needs_format_words(labels)) c.formatted |= condition_bits{1} << i;
     } else if (holds == truth::unknown && waits_for_topic(one, labels)) {
       c.open |= condition_bits{1} << i;
     } else {

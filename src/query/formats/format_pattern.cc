@@ -188,6 +188,12 @@ result<> format_pattern::finish_layout() {
                 "a field's pattern must begin with the text that precedes the value, as in "
                 "'took {duration:ms} ms'");
   }
+  if (purpose_ == use::field) {
+    // Search for the literal up to its first gap, because a gap may have more spaces in the text.
+    const std::string& literal = parts_.front().text;
+    parts_.front().anchor.emplace(
+        literal.substr(0, literal.find_first_of(" \n", literal.find_first_not_of(" \n"))));
+  }
   std::size_t fixed_bytes = 0;
   for (const layout_part& part : parts_) {
     strength_ += part_strength(part);

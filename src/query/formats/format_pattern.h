@@ -2,16 +2,19 @@
 // `{pid:number}`, or a regular expression with named groups. Immutable and thread-safe.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <bitset>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "oklog/base/find_bytes.h"
 #include "oklog/base/result.h"
 #include "oklog/query/level.h"
 
@@ -49,7 +52,7 @@ struct pattern_capture {
 // The state of matching one text against any number of patterns.
 struct pattern_match {
   pattern_match(std::string_view subject, const level_aliases& words)
-      : text(subject), levels(words) {}
+      : text(subject), first_line_end(std::min(text.find('\n'), text.size())), levels(words) {}
 
   std::string_view value(std::size_t capture) const {
     return {spans[capture].begin, spans[capture].size};
@@ -60,6 +63,7 @@ struct pattern_match {
     std::size_t size;
   };
   std::string_view text;
+  std::size_t first_line_end;
   const level_aliases& levels;
   std::array<span, format_captures_max> spans;  // Only the last pattern's captures are set.
   // The first part of the last layout that never matched, and the offset at which it was tried.
@@ -90,6 +94,7 @@ struct layout_part {
   std::bitset<256> first_bytes = {};  // The bytes at which one of the choices may match.
   int capture = -1;
   std::string written = {};  // The part as its author wrote it.
+  std::optional<byte_finder> anchor = {};  // This finds the first part of a field's pattern.
 };
 
 class format_pattern {

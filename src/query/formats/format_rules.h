@@ -23,6 +23,13 @@ struct format_rule {
   int line = 0;  // The position in the YAML.
 };
 
+// Lists the patterns that can give one field, so that reading it can skip the others.
+struct field_sources {
+  std::vector<const format_rule*> rules;  // These are among `format_rules::fields`.
+  bool is_in_entries = false;             // An entry's or continuation's pattern can give it too.
+  bool is_quoted = true;                  // See log_format::quotes_field().
+};
+
 struct format_rules {
   std::string name;
   std::string description;
@@ -38,6 +45,13 @@ struct format_rules {
   std::string text;
   std::string definition;
   std::vector<std::string> field_names;
+  std::vector<field_sources> sources;  // There is one for each of `field_names`.
+
+  // Returns null if the format lacks the field.
+  const field_sources* sources_of(std::string_view field) const {
+    const auto found = std::ranges::find(field_names, field);
+    return found != field_names.end() ? sources.data() + (found - field_names.begin()) : nullptr;
+  }
 
   // A program such as "postfix" also stands for "postfix/smtpd".
   bool has_program(std::string_view name) const {

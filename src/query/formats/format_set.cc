@@ -106,13 +106,18 @@ format_choice format_choice::forced(format_ptr format) {
   return choice;
 }
 
-const log_format* format_choice::format_of(const label_set* labels) const {
-  if (is_forced_) return forced_.get();
-  if (labels == nullptr) return nullptr;
+const std::string* format_label_of(const label_set* labels) {
   for (const std::string_view label_name : format_labels) {
-    if (const std::string* const name = labels->find(label_name)) return known_.find(*name).get();
+    const std::string* const name = labels != nullptr ? labels->find(label_name) : nullptr;
+    if (name != nullptr) return name;
   }
   return nullptr;
+}
+
+const log_format* format_choice::format_of(const label_set* labels) const {
+  if (is_forced_) return forced_.get();
+  const std::string* const name = format_label_of(labels);
+  return name != nullptr ? known_.find(*name).get() : nullptr;
 }
 
 bool format_choice::has_field(const label_set* labels, std::string_view name) const {
@@ -120,13 +125,16 @@ bool format_choice::has_field(const label_set* labels, std::string_view name) co
   return format != nullptr && format->has_field(name);
 }
 
-bool format_choice::may_have_field(std::string_view name) const {
-  const auto has_it = [name](const format_ptr& format) {
-    return format && format->has_field(name);
+std::vector<const log_format*> format_choice::with_field(std::string_view name) const {
+  std::vector<const log_format*> found;
+  const auto add = [&](std::span<const format_ptr> formats) {
+    for (const format_ptr& format : formats) {
+      if (format && format->has_field(name)) found.push_back(format.get());
+    }
   };
-  if (is_forced_) return has_it(forced_);
-  return std::ranges::any_of(known_.custom(), has_it) ||
-         (known_.has_builtin() && std::ranges::any_of(builtin_formats(), has_it));
+  add(is_forced_ ? std::span(&forced_, 1) : known_.custom());
+  if (!is_forced_ && known_.has_builtin()) add(builtin_formats());
+  return found;
 }
 
 }  // namespace oklog

@@ -158,6 +158,22 @@ result<format_rule> parse_format_rule(const yaml_node& item, const std::string& 
   return rule;
 }
 
+field_sources find_field_sources(const format_rules& rules, std::string_view name) {
+  field_sources found{.is_quoted = name != "level"};
+  for (const auto* const list : {&rules.entries, &rules.continuations, &rules.fields}) {
+    for (const format_rule& rule : *list) {
+      const auto& captures = rule.pattern.captures();
+      const auto capture = std::ranges::find(captures, name, &pattern_capture::name);
+      const bool has_capture = capture != captures.end();
+      if (!has_capture && (name != "level" || rule.level == line_level::none)) continue;
+      if (has_capture && !capture->unit.empty()) found.is_quoted = false;
+      if (list == &rules.fields) found.rules.push_back(&rule);
+      found.is_in_entries = found.is_in_entries || list != &rules.fields;
+    }
+  }
+  return found;
+}
+
 result<> parse_format_patterns(const yaml_node& document, format_rules& rules) {
   std::set<std::string> names;
   std::size_t patterns = 0;
@@ -186,6 +202,7 @@ result<> parse_format_patterns(const yaml_node& document, format_rules& rules) {
   names.erase("time");
   if (!rules.programs.empty()) names.insert("message");
   rules.field_names.assign(names.begin(), names.end());
+  for (const std::string& name : names) rules.sources.push_back(find_field_sources(rules, name));
   return {};
 }
 

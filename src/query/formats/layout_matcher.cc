@@ -1,7 +1,6 @@
 #include "query/formats/layout_matcher.h"
 
 #include <algorithm>
-#include <cstring>
 
 #include "oklog/base/date_text.h"
 #include "oklog/base/text.h"
@@ -102,19 +101,26 @@ class layout_matcher {
 
   // Matches the parts from `index` onwards at offset `at`.
   bool match(std::size_t index, std::size_t at) {  // NOLINT(misc-no-recursion)
-    using kind = layout_part::kind;
-    if (index > state_.failed_part) {
-      state_.failed_part = index;
-      state_.failed_at = at;
+    for (;; ++index) {
+      if (index > state_.failed_part) {
+        state_.failed_part = index;
+        state_.failed_at = at;
+      }
+      if (index == parts_.size()) return !whole_line_ || is_line_end(skip_spaces(at));
+      if (++steps_ > steps_max_) return false;
+      if (parts_[index].type != layout_part::kind::literal) return match_placeholder(index, at);
+      at = literal_end(parts_[index].text, at);
+      if (at == no_offset) return false;
     }
-    if (index == parts_.size()) return !whole_line_ || is_line_end(skip_spaces(at));
-    if (++steps_ > steps_max_) return false;
+  }
+
+ private:
+  bool match_placeholder(std::size_t index, std::size_t at) {  // NOLINT(misc-no-recursion)
+    using kind = layout_part::kind;
     const layout_part& part = parts_[index];
     switch (part.type) {
-      case kind::literal: {
-        const std::size_t end = literal_end(part.text, at);
-        return end != no_offset && match(index + 1, end);
-      }
+      case kind::literal:
+        break;
       case kind::text:
         return match_shortest(index, at, at, scanned(at, line_end(at)));
       case kind::lines:
@@ -142,12 +148,12 @@ class layout_matcher {
     return false;
   }
 
- private:
   bool is_last(std::size_t index) const { return index + 1 == parts_.size(); }
   bool is_line_end(std::size_t at) const {
     return at == text_.size() || text_[at] == '\n' || text_[at] == '\r';
   }
   std::size_t line_end(std::size_t at) const {
+    if (at <= state_.first_line_end) return state_.first_line_end;
     return std::min(text_.find('\n', at), text_.size());
   }
   std::size_t scanned(std::size_t from, std::size_t to) {
@@ -179,7 +185,22 @@ class layout_matcher {
   }
 
   // Spaces in the literal also match more spaces, or the end of a line.
-  std::size_t literal_end(std::string_view literal, std::size_t at) {
+  [[gnu::always_inline]] std::size_t literal_end(std::string_view literal, std::size_t at) {
+    // Most literals either occur exactly as they are written, or differ in a plain byte.
+    if (literal.size() >= text_.size() - at) return loose_literal_end(literal, at);
+    const char* const text = text_.data() + at;
+    std::size_t same = 0;
+    while (same < literal.size() && text[same] == literal[same]) ++same;
+    if (static_cast<unsigned char>(text[same]) <= ' ' || same == 0) {
+      return same > 0 || literal.empty() || is_line_end(at) ? loose_literal_end(literal, at)
+                                                           : no_offset;
+    }
+    if (same == literal.size()) return at + same;
+    steps_ += same;
+    return no_offset;
+  }
+
+  std::size_t loose_literal_end(std::string_view literal, std::size_t at) {
     for (std::size_t i = 0; i < literal.size(); ++i) {
       const char expected = literal[i];
       if (expected == '\n' && text_.substr(at).starts_with("\r\n")) ++at;
@@ -252,6 +273,9 @@ class layout_matcher {
     if (end_min > end_max) return false;
     if (is_last(index)) return accept(index, begin, end_max);
     const char next = parts_[index + 1].text.front();
+    const layout_part::kind type = parts_[index].type;
+    if (next == ' ' && (type == layout_part::kind::word || type == layout_part::kind::level))
+      return accept(index, begin, end_max);
     const std::string_view range = text_.substr(0, end_max);
     std::size_t end = end_min;
     while (!is_exhausted()) {
@@ -316,16 +340,11 @@ bool match_layout(std::span<const layout_part> parts, pattern_match& state) {
 
 bool search_layout(std::span<const layout_part> parts, pattern_match& state, bool at_label) {
   const std::string_view literal = parts.front().text;
-  // Search for the literal up to its first gap, because a gap may have more spaces in the text.
-  const std::string_view anchor =
-      literal.substr(0, literal.find_first_of(" \n", literal.find_first_not_of(" \n")));
   const std::string_view text = state.text;
   layout_matcher matcher(parts, state, false);
   for (std::size_t at = 0; at < text.size() && !matcher.is_exhausted(); ++at) {
-    const void* const found =
-        ::memmem(text.data() + at, text.size() - at, anchor.data(), anchor.size());
-    if (found == nullptr) return false;
-    at = static_cast<std::size_t>(static_cast<const char*>(found) - text.data());
+    at = parts.front().anchor->find(text, at);
+    if (at == no_offset) return false;
     if (!matcher.match(0, at)) continue;
     const std::size_t colon = at_label ? literal.find(":  ") : no_offset;
     if (colon == no_offset) return true;

@@ -10,7 +10,7 @@ namespace oklog {
 
 // Matches from the start of the text to the end of a line.
 bool match_layout(std::span<const layout_part> parts, pattern_match& state);
-// Finds the first match anywhere. REQUIRES: the first part is a literal that is not only spaces.
+// Finds the first match anywhere. REQUIRES: the first part has an anchor.
 // format_pattern::match_at_label() explains `at_label`.
 bool search_layout(std::span<const layout_part> parts, pattern_match& state, bool at_label = false);
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "oklog/base/ascii.h"
+#include "oklog/base/find_bytes.h"
 #include "oklog/base/text.h"
 #include "oklog/query/field_heads.h"
 #include "oklog/query/formats/format_set.h"
@@ -40,11 +41,10 @@ std::string_view upstream_without_path(std::string_view upstream) {
 // Removes the " pid=12" that the journal input appends, with any pairs that follow it.
 std::string_view without_journal_fields(std::string_view text) {
   constexpr std::string_view pid_key = " pid=";
+  static const byte_finder key{std::string(pid_key)};
   std::size_t at = text.npos;
-  for (std::size_t equals = text.find('='); equals != text.npos;
-       equals = text.find('=', equals + 1)) {
-    if (text.substr(0, equals + 1).ends_with(pid_key)) at = equals + 1 - pid_key.size();
-  }
+  for (std::size_t next = key.find(text); next != text.npos; next = key.find(text, at + 1))
+    at = next;
   if (at == text.npos || text.find('\n', at) != text.npos) return text;
   std::string_view rest = text.substr(at + pid_key.size());
   if (!all_digits(take_until(rest, ' '))) return text;
@@ -142,10 +142,23 @@ bool read_entry_start(const format_rules& rules, pattern_match& state, std::stri
          std::ranges::any_of(rules.entries, first_line);
 }
 
-bool can_add_field(const format_rule& rule, std::string_view wanted, const format_entry& entry) {
-  const auto is_missing = [&](std::string_view name) {
-    return (wanted.empty() || name == wanted) && !is_settled(entry, name);
-  };
+// Only checks that the text fits. Any pattern proves that, so this begins with the one that matched
+// last time, or else with the last one, which is usually the most general.
+bool fits_any_entry(const format_rules& rules, pattern_match& state, format_entry& entry) {
+  const std::size_t count = rules.entries.size();
+  std::size_t next = std::min(entry.recent_rule, count - 1);
+  for (std::size_t tried = 0; tried < count; ++tried, next = (next + count - 1) % count) {
+    const format_rule& rule = rules.entries[next];
+    if (rule.pattern.match(state) || (rule.first_line && rule.first_line->match(state))) {
+      entry.recent_rule = next;
+      return true;
+    }
+  }
+  return is_continuation(rules, state);
+}
+
+bool can_add_field(const format_rule& rule, const format_entry& entry) {
+  const auto is_missing = [&](std::string_view name) { return !is_settled(entry, name); };
   return (rule.level != line_level::none && is_missing("level")) ||
          std::ranges::any_of(rule.pattern.captures(), is_missing, &pattern_capture::name);
 }
@@ -156,15 +169,27 @@ bool add_entry_fields(const format_rules& rules, std::string_view text, std::str
   const std::optional<std::string_view> subject = format_subject(rules, text);
   if (!subject) return false;
   pattern_match state(*subject, rules.levels);
-  if (!read_entry_start(rules, state, wanted, entry)) return false;
-  if (!rules.programs.empty()) {
-    add_format_field(entry, "message", trim(subject->substr(0, subject->find('\n'))));
+  const field_sources* const sources = rules.sources_of(wanted);
+  const bool fits = sources != nullptr && !sources->is_in_entries
+                        ? fits_any_entry(rules, state, entry)
+                        : read_entry_start(rules, state, wanted, entry);
+  if (!fits) return false;
+  if (!rules.programs.empty() && (wanted.empty() || wanted == "message")) {
+    add_format_field(entry, "message", trim(subject->substr(0, state.first_line_end)));
   }
-  const bool has_labels = rules.name == postgresql_format;
-  for (const format_rule& rule : rules.fields) {
-    if (can_add_field(rule, wanted, entry) &&
-        (has_labels ? rule.pattern.match_at_label(state) : rule.pattern.match(state))) {
+  const auto apply = [&](const format_rule& rule) {
+    const bool has_labels = rules.name == postgresql_format;
+    if (has_labels ? rule.pattern.match_at_label(state) : rule.pattern.match(state))
       add_captures(rule, rule.pattern, state, wanted, entry);
+  };
+  if (wanted.empty()) {
+    for (const format_rule& rule : rules.fields) {
+      if (can_add_field(rule, entry)) apply(rule);
+    }
+  } else if (sources != nullptr) {
+    for (const format_rule* const rule : sources->rules) {
+      if (is_settled(entry, wanted)) break;
+      apply(*rule);
     }
   }
   return true;
@@ -206,7 +231,12 @@ std::span<const std::string> log_format::field_names() const {
 }
 
 bool log_format::has_field(std::string_view name) const {
-  return std::ranges::find(rules_->field_names, name) != rules_->field_names.end();
+  return rules_->sources_of(name) != nullptr;
+}
+
+bool log_format::quotes_field(std::string_view name) const {
+  const field_sources* const sources = rules_->sources_of(name);
+  return sources != nullptr && sources->is_quoted;
 }
 
 bool log_format::reserves_field(std::string_view name) const {
@@ -261,6 +291,7 @@ line_fit log_format::fit(std::string_view line) const {
     // text such as PostgreSQL's "DETAIL:  ".
     if (!pattern.has_inner_text()) return found;
     state.text = subject->substr(0, message_offset(pattern, state));
+    state.first_line_end = std::min(state.first_line_end, state.text.size());
     break;
   }
   if (is_continuation(*rules_, state)) return {.fits = line_fit::role::continues_entry};

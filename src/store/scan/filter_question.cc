@@ -41,9 +41,11 @@ result<block_set> filter_question::only_within_longer_ids(const block_set& candi
 }
 
 result<block_set> filter_question::lacking_words(const search_filter& search, std::size_t test,
-                                                 const block_set& candidates) {
+                                                 const block_set& candidates, bool has_format) {
   block_set possible = candidates;
-  if (const field_condition* const condition = search.condition(test)) {
+  if (has_format) {
+    TRY(narrow(possible, search.condition(test)->words_in_formats()->literals));
+  } else if (const field_condition* const condition = search.condition(test)) {
     TRY(narrow(possible, condition->needed()));
   } else {
     TRY(narrow(possible, *search.needed_by_text(test)));

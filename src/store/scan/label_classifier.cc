@@ -52,7 +52,7 @@ label_classifier::state::state(const scan_plan& of)
       conditions(conditions_and_tests(q.where)) {
   if (of.empty.fields()) fields = of.empty.fields()->asked();
   for (const field_name* const name : q.where.fields()) fields.push_back(*name);
-  if (of.empty.question().of_blocks)
+  if (of.empty.question().of_blocks || of.accepts(batch_kind::samples))
     fields.emplace_back("level", extraction().with_formats(q.extracted.formats()));
 }
 
@@ -91,8 +91,8 @@ void label_classifier::state::describe(const stream_origin& origin, stream_kind&
   const std::string* const csv = of.by != nullptr ? of.by->find(columns_label) : nullptr;
   // Grouping by a label with very many values must not use unlimited memory.
   constexpr std::size_t kinds_max = 32'768;
-  const log_format* const format = used_format(of.by);
-  kind.opaque = origin.several || csv != nullptr || format != nullptr || kinds.size() >= kinds_max;
+  const log_format* const format = kind.format = used_format(of.by);
+  kind.opaque = origin.several || csv != nullptr || kinds.size() >= kinds_max;
   if (by != nullptr && !kind.opaque) {
     const record_origin shown{origin.topic, q.shows_labels() ? of.by : nullptr};
     group_bounds.push_back(0);
@@ -122,7 +122,7 @@ void label_classifier::state::describe(const stream_origin& origin, stream_kind&
   for (const field_condition* const condition : conditions)
     key += condition != nullptr && condition->name().has_fallback(of.by) ? '1' : '0';
   for (const field_name& name : fields) {
-    key += name.format_for(of.by) != nullptr ? '1' : '0';
+    key += format != nullptr && name.format_for(of.by) != nullptr ? '1' : '0';
     key += name.reads_stated_service(of.by) ? '1' : '0';
   }
   put_text(key, format != nullptr ? std::string_view(format->name()) : std::string_view());

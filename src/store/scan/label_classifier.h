@@ -31,6 +31,7 @@ struct stream_kind {
   // The result of each condition, then of each search test, for lines that lack its field.
   std::vector<truth> if_lacking = {};
   labels_ptr labels = {};  // This owns `of.by`.
+  const log_format* format = nullptr;  // This is set if it provides a field that the scan reads.
 };
 
 // This class is thread-safe. The kinds stay valid for its lifetime.

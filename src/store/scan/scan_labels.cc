@@ -1,10 +1,12 @@
 #include "store/scan/scan_labels.h"
 
+#include <bit>
 #include <unordered_map>
 #include <utility>
 
 #include "oklog/query/csv_columns.h"
 #include "oklog/query/integer_cache.h"
+#include "store/summary/summary_judge.h"
 
 namespace oklog {
 namespace {
@@ -75,13 +77,22 @@ result<block_choice> stream_chooser::choose(const block_ref& ref, const block_co
   const bool needs_labels = asked || q_.shows_labels();
   block_choice choice;
   const format_choice& formats = q_.extracted.formats();
-  choice.has_format_levels = formats.has_field(nullptr, "level");
+  bool may_agree = plan_.uses(shortcut::format_levels);
+  const log_format* noted_format = nullptr;
+  const auto note_format = [&](const log_format* format) {
+    if (format == nullptr || std::exchange(noted_format, format) == format) return;
+    if (!format->has_field("level")) return;
+    choice.has_format_levels = true;
+    may_agree = may_agree && is_builtin_format(format->name());
+  };
+  note_format(formats.format_of(nullptr));
   choice.runs.reserve(columns.runs.size());
   std::vector<bool> topics;
   for (const std::string& topic : columns.topics) topics.push_back(q_.wants_topic(topic));
   const bool searched = q_.where.search() != nullptr;
   bool open = false;
   where_clause::condition_bits by_text = ~where_clause::condition_bits{0};
+  where_clause::condition_bits by_format_words = by_text;
   const bool by_kind = has_plain_streams() && ref.absent_tests == 0;
   constexpr std::size_t origins_max = 1024;
   std::vector<where_clause::choice> decided;
@@ -90,11 +101,15 @@ result<block_choice> stream_chooser::choose(const block_ref& ref, const block_co
   const auto decision_for = [&](const id_run& run) -> const where_clause::choice& {
     static const where_clause::choice unconditional[] = {{wanted::no}, {wanted::yes}};
     if (!topics[run.topic] || !needs_labels) return unconditional[topics[run.topic] ? 1 : 0];
-    if (by_kind) return streams_.kind_of(run.stream).of;
+    if (by_kind) {
+      const stream_kind& kind = streams_.kind_of(run.stream);
+      note_format(kind.format);
+      return kind.of;
+    }
     const std::uint32_t number = numbers.get(run.topic, static_cast<std::int64_t>(run.stream), [&] {
       decided.push_back(decide(ref, columns, run));
       choice.has_csv_columns = choice.has_csv_columns || has_csv_columns(decided.back().by);
-      choice.has_format_levels |= formats.has_field(decided.back().by, "level");
+      note_format(formats.format_of(decided.back().by));
       return static_cast<std::uint32_t>(decided.size() - 1);
     });
     return decided[number];
@@ -107,13 +122,21 @@ result<block_choice> stream_chooser::choose(const block_ref& ref, const block_co
     choice.runs.push_back(some);
     open = open || of.open != 0;
     if (some) by_text &= of.by != nullptr || !q_.where.asks_labels() ? of.by_words() : 0;
+    if (some) by_format_words &= of.by != nullptr ? of.by_words() | of.formatted : 0;
     if (of.is == wanted::unknown && !some && meets(q_, run)) choice.unlabelled = true;
   }
   if (open) {
     choice.by_text = by_text;
+    const where_clause::condition_bits more = by_format_words & ~by_text;
+    if (more != 0 && plan_.uses(shortcut::format_words)) {
+      const auto first = static_cast<std::size_t>(std::countr_zero(more));
+      choice.format_words = &q_.where[first].words_in_formats()->lines;
+    }
     choice.asked.reserve(columns.runs.size());
     for (const id_run& run : columns.runs) choice.asked.push_back(decision_for(run));
   }
+  choice.formats_agree = choice.has_format_levels && may_agree && lists_format_levels(ref);
+  if (choice.formats_agree) choice.has_format_levels = false;
   if (q_.shows_labels() && choice.any) choice.labels = shown(choice, columns);
   return choice;
 }

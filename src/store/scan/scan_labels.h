@@ -21,11 +21,20 @@ struct block_choice {
   bool any = false;              // At least one run is wanted.
   bool unlabelled = false;       // Some runs were skipped because their labels are unknown.
   bool has_csv_columns = false;  // The loaded labels of a wanted run define CSV columns.
-  bool has_format_levels = false;  // A log format may set levels that the query reads.
+  // If a wanted stream's log format can set the levels that the query reads, one of these is true.
+  // The second one means that it gives every line its stored level (rule L14).
+  bool has_format_levels = false;
+  bool formats_agree = false;
+  // Every line that meets the conditions matches this. It is set only if `by_text` is not enough.
+  const matcher* format_words = nullptr;
   labels_table labels;  // If labels are shown, the set that matched for each wanted stream.
 
   // `columns` must be the ones that were passed to stream_chooser::choose().
   record_origin origin_of(const block_columns& columns, std::size_t run) const;
+  // Returns true if only the stream's log format knows the field. `stream` may be null.
+  bool needs_format(const field_name& name, const label_set* stream) const {
+    return !(formats_agree && name.is_level()) && name.format_for(stream) != nullptr;
+  }
 };
 
 // Within a block, runs with the same key have the same topic and stream.
@@ -40,7 +49,7 @@ bool has_csv_columns(const label_set* labels);
 // Each thread needs its own chooser.
 class stream_chooser {
  public:
-  explicit stream_chooser(const scan_plan& plan) : q_(plan.q), streams_(plan) {}
+  explicit stream_chooser(const scan_plan& plan) : plan_(plan), q_(plan.q), streams_(plan) {}
 
   // Fails with `io` or `corruption` if the query needs the file's labels and they cannot be read.
   result<block_choice> choose(const block_ref& ref, const block_columns& columns);
@@ -56,6 +65,7 @@ class stream_chooser {
   // Returns true if `streams_` alone describes the current block's streams.
   bool has_plain_streams() const { return classified_ && !streams_.topic().any_opaque; }
 
+  const scan_plan& plan_;
   const query& q_;
   file_streams streams_;
   // The blocks of ingesters carry their own labels, so they are evaluated without `streams_`.

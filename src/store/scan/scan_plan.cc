@@ -7,6 +7,7 @@
 #include "oklog/query/word_formula.h"
 #include "store/scan/label_classifier.h"
 #include "store/scan/paths/access_path.h"
+#include "store/summary/summary_judge.h"
 
 namespace oklog {
 namespace {
@@ -19,7 +20,6 @@ bool query_has_regex(const query& q) {
   return q.match->formula().has_regex();
 }
 
-// REQUIRES: the query counts groups.
 bool count_needs_levels(const scan_plan& plan) {
   const where_clause& where = plan.q.where;
   for (std::size_t i = 0; i < where.size(); ++i) {
@@ -27,6 +27,12 @@ bool count_needs_levels(const scan_plan& plan) {
   }
   const auto& fields = plan.empty.fields();
   return fields != nullptr && std::ranges::any_of(fields->asked(), &field_name::is_level);
+}
+
+bool has_format_words(const where_clause& where) {
+  return std::ranges::any_of(conditions_and_tests(where), [](const field_condition* condition) {
+    return condition != nullptr && condition->words_in_formats() != nullptr;
+  });
 }
 
 // Returns the shortcuts that suit the query, apart from the access paths.
@@ -39,6 +45,9 @@ shortcut_set suitable_shortcuts(const scan_plan& plan) {
   const bool needs_patterns = plan.accepts(batch_kind::patterns) ||
                               plan.accepts(batch_kind::shaped_lines) ||
                               (plan.counting && q.where.asks_patterns());
+  const bool reads_levels = count_needs_levels(plan) || plan.accepts(batch_kind::samples) ||
+                            plan.accepts(batch_kind::shaped_lines) ||
+                            std::ranges::any_of(q.where.fields(), &field_name::is_level);
   const std::pair<shortcut, bool> conditions[] = {
       {shortcut::prune_labels, q.where.asks_labels()},
       {shortcut::count_file, counts_groups && !only_counts && q.needs_labels()},
@@ -52,6 +61,8 @@ shortcut_set suitable_shortcuts(const scan_plan& plan) {
       {shortcut::coarse_ids, plan.accepts(batch_kind::groups)},
       {shortcut::required_words, q.match->everything() && q.where.asks_text()},
       {shortcut::whole_ids, !q.match->everything() || q.where.asks_text()},
+      {shortcut::format_words, has_format_words(q.where)},
+      {shortcut::format_levels, reads_levels && !q.extracted.formats().is_forced()},
       {shortcut::template_regex, query_has_regex(q)},
       {shortcut::template_fields,
        (counts_groups && count_needs_levels(plan)) || plan.accepts(batch_kind::samples)},

@@ -22,6 +22,21 @@ struct streams_look {
   // The conditions that can only be met by the text, in every stream.
   where_clause::condition_bits open = ~where_clause::condition_bits{0};
   search_state tests = {};  // What is known about the search's tests in every stream.
+  // In some streams, these conditions and tests need only their words_in_formats().
+  where_clause::condition_bits formatted = 0;
+  test_bits formatted_tests = 0;
+
+  void take_with_format(where_clause::choice of, const search_filter* search) {
+    formatted |= of.formatted;
+    of.unwritten &= ~of.formatted;
+    for (std::size_t i = 0; search != nullptr && i < search->size(); ++i) {
+      const field_condition* const test = search->condition(i);
+      if (test == nullptr || of.tests.decides(i) || !test->needs_format_words(of.by)) continue;
+      formatted_tests |= test_bits{1} << i;
+      of.tests.by_text |= test_bits{1} << i;
+    }
+    take(of);
+  }
 
   void take(const where_clause::choice& of) {
     if (of.is == wanted::no) return;
@@ -93,7 +108,7 @@ class file_selector::state {
         literals_(literals),
         parts_(id_parts_of(literals)),
         streams_(plan),
-        judge_(plan.q),
+        judge_(plan),
         counter_(plan, judge_, streams_) {}
 
   void add(const store_segment& segment, bool disjoint);
@@ -245,7 +260,10 @@ const streams_look& file_selector::state::look_at_streams(file_visit& file) {
     return look;
   }
   for_each_topic(file, [&](const std::string&, std::size_t, std::size_t) {
-    for (const stream_kind* const kind : streams_.topic().kinds) look.take(kind->of);
+    for (const stream_kind* const kind : streams_.topic().kinds) {
+      const bool has_format = kind->format != nullptr && plan_.uses(shortcut::format_words);
+      has_format ? look.take_with_format(kind->of, q_.where.search()) : look.take(kind->of);
+    }
   });
   if (!streams_.is_classified()) look = {true, false, 0};
   if (look.some && look.open == 0 && q_.where.search() == nullptr) look.unknown = false;
@@ -399,7 +417,13 @@ result<> file_selector::state::prune_ngrams(file_visit& file) {
   filter_question filters(file.filters.emplace(file.segment), plan_.uses(shortcut::whole_ids));
   TRY(filters.narrow(candidates, literals_));
   const std::size_t before = candidates.count();
-  TRY(filters.narrow(candidates, q_.where.needed(look.some ? look.open : 0)));
+  const where_clause::condition_bits open = look.some ? look.open : 0;
+  TRY(filters.narrow(candidates, q_.where.needed(open & ~look.formatted)));
+  for (std::size_t i = 0; i < q_.where.size(); ++i) {
+    if (((open & look.formatted) >> i & 1) == 0) continue;
+    TRY(filters.narrow(candidates, q_.where[i].words_in_formats()->literals));
+    out_.stats.profile.note(shortcut::format_words, 1);
+  }
   // The skipped blocks may have had lines that match by a label which is unknown.
   if (candidates.count() < before && look.unknown) out_.stats.unlabelled = true;
   if (q_.where.search() != nullptr && !candidates.empty()) {
@@ -415,7 +439,8 @@ result<> file_selector::state::prune_by_search(file_visit& file, filter_question
   block_set& candidates = file.candidates;
   std::vector<test_bits> absent(candidates.blocks());
   for (std::size_t test = 0; test < search->size(); ++test) {
-    TRY_LET(const block_set lacking, filters.lacking_words(*search, test, candidates));
+    const bool has_format = (look.formatted_tests >> test & 1) != 0;
+    TRY_LET(const block_set lacking, filters.lacking_words(*search, test, candidates, has_format));
     lacking.for_each([&](std::size_t i) { absent[i] |= test_bits{1} << test; });
   }
   candidates.for_each([&](std::size_t i) {

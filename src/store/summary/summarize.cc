@@ -27,16 +27,10 @@ class block_census {
  public:
   explicit block_census(summary_readers& readers) : in_(readers) { (void)find("level"); }
 
-  void add_text(encoded_block& block, const batch& records, bool uses_templates) {
-    std::vector<line_level> levels;
-    levels.reserve(records.records());
-    if (uses_templates) {
-      for (const grouped_line& line : in_.templates.group(records))
-        levels.push_back(add_grouped(line));
-    } else {
-      records.for_each(
-          [&](const record_view& r) { levels.push_back(add_with_level(r.text, nullptr)); });
-    }
+  void add_text(encoded_block& block, std::span<const grouped_line> lines,
+                std::vector<line_level>& levels) {
+    levels.reserve(lines.size());
+    for (const grouped_line& line : lines) levels.push_back(add_grouped(line));
     for (const line_group& group : groups_) {
       if (group.repeats == 0) continue;
       for (const auto& [values, text] : group.constants) values->add(text, group.repeats);
@@ -57,6 +51,8 @@ class block_census {
     }
     return add_lines_in_columns();
   }
+
+  void forget_levels() { level().values.give_up(); }
 
   block_summary finish() const {
     if (!complete_) return {field_rules};
@@ -248,17 +244,27 @@ field_summary summarize_streams(const batch& records) {
 
 }  // namespace
 
-result<block_summary> summarize(encoded_block& block, const batch& records, shortcut_set disabled) {
+result<block_summary> summarize(encoded_block& block, const batch& records, shortcut_set disabled,
+                                const level_formats& formats) {
   thread_local summary_readers readers;
   block_census census(readers);
   if (block.header.columnar) {
     TRY(readers.block.open(std::string_view(block.bytes).substr(block.header.header_frame_bytes)));
   }
-  if (block.header.columnar && is_valid_for("level", readers.block.rules())) {
-    TRY(census.add_columns());
-  } else {
-    census.add_text(block, records, !disabled.has(shortcut::template_fields));
+  const bool has_columns = block.header.columnar && is_valid_for("level", readers.block.rules());
+  std::span<const grouped_line> lines;
+  if (!has_columns || !formats.empty()) {
+    lines = disabled.has(shortcut::template_fields) ? readers.templates.list(records)
+                                                    : readers.templates.group(records);
   }
+  std::vector<line_level> levels;
+  if (has_columns) {
+    TRY(census.add_columns());
+    TRY(formats.empty() ? result<>() : read_levels(readers.block, levels));
+  } else {
+    census.add_text(block, lines, levels);
+  }
+  if (changes_any_level(formats, lines, levels)) census.forget_levels();
   block_summary summary = census.finish();
   summary.fields.push_back(summarize_streams(records));
   return summary;

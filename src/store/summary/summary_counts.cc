@@ -24,7 +24,10 @@ std::optional<decline_reason> summary_counter::count(const summary_selection& bl
   groups_.clear();
   const std::span<const stream_kind* const> kinds = streams_.kinds_of(streams);
   if (kinds.size() > 1) {
-    if (!divide_by_streams(block)) return decline_reason::mixed_streams;
+    // The list of streams is the largest page, so it is read only if it can help.
+    const auto is_uniform = [&](const stream_kind* kind) { return add_row(*kind, block, 0); };
+    if (!std::ranges::all_of(kinds, is_uniform) || !divide_by_streams(block))
+      return decline_reason::mixed_streams;
   } else {
     bool divided = add_row(*kinds.front(), block, block.records);
     for (std::size_t i = 0; !divided && i < judge_.pages().size(); ++i)
@@ -40,6 +43,7 @@ std::optional<decline_reason> summary_counter::count(const summary_selection& bl
 }
 
 bool summary_counter::divide_by_streams(const summary_selection& all) {
+  rows_.clear();
   const summary_page* const page = judge_.page_of(summary_of_streams);
   if (page == nullptr || page->of(all.block).lines != all.records) return false;
   return std::ranges::all_of(page->of(all.block).shares, [&](const summary_page::share& share) {
@@ -68,6 +72,7 @@ bool summary_counter::add_row(const stream_kind& kind, const summary_selection& 
   const std::size_t begin = groups_.size();
   for (std::size_t i = 0; i < kind.groups.size(); ++i) {
     const bool from_text = (kind.from_text >> i & 1) != 0;
+    if (from_text && judge_.needs_format(kind, by_->asked()[i])) return false;
     const summary_page* const page = from_text ? judge_.page_of(by_->asked()[i]) : nullptr;
     const auto value = from_text ? some.value_on(page) : summary_selection::lacking;
     if (!value) return false;
@@ -104,7 +109,7 @@ std::vector<std::size_t> count_by_summaries(const scan_task& task,
     const auto [at, fresh] = numbers.try_emplace(block.ref.file.get(), files.size());
     (fresh ? files.emplace_back() : files[at->second]).push_back(&block);
   }
-  summary_judge judge(task.q);
+  summary_judge judge(*task.plan);
   file_streams streams(*task.plan);
   summary_counter counter(*task.plan, judge, streams);
   group_counter found;

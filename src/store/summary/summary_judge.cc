@@ -40,6 +40,12 @@ bool lacks_field(const block_ref& ref, const field_name& name) {
          summary_selection::lacking;
 }
 
+bool lists_format_levels(const block_ref& ref) {
+  if (!ref.summaries || !is_valid_for("level", ref.summaries->rules())) return false;
+  const summary_page_ptr page = find_summary_page(ref.summaries.get(), "level");
+  return page && page->of(ref.number).kind == summary_kind::listed;
+}
+
 std::optional<std::uint32_t> summary_selection::value_on(const summary_page* asked) const {
   if (asked == nullptr) return std::nullopt;
   if (asked == page) return value;
@@ -58,8 +64,9 @@ std::vector<const field_condition*> conditions_and_tests(const where_clause& whe
   return all;
 }
 
-summary_judge::summary_judge(const query& q) : q_(q) {
-  for (const field_condition* const one : conditions_and_tests(q.where)) tests_.push_back({one});
+summary_judge::summary_judge(const scan_plan& plan)
+    : q_(plan.q), trusts_format_levels_(plan.uses(shortcut::format_levels)) {
+  for (const field_condition* const one : conditions_and_tests(q_.where)) tests_.push_back({one});
 }
 
 void summary_judge::set_file(std::shared_ptr<const file_summaries> summaries) {
@@ -70,6 +77,13 @@ void summary_judge::set_file(std::shared_ptr<const file_summaries> summaries) {
   }
   by_name_.clear();
   pages_.clear();
+}
+
+// A summary lists no levels for a block in which a built-in format changes one.
+bool summary_judge::needs_format(const stream_kind& kind, const field_name& name) const {
+  if (kind.format == nullptr || name.format_for(kind.of.by) == nullptr) return false;
+  return !name.is_level() || !trusts_format_levels_ || !summaries_ ||
+         !is_valid_for("level", summaries_->rules()) || !is_builtin_format(kind.format->name());
 }
 
 const summary_page* summary_judge::page_of(const field_name& name) {
@@ -124,7 +138,8 @@ truth summary_judge::test::of_value(std::uint32_t value) {
 truth summary_judge::judge(std::size_t number, const stream_kind& kind,
                            const summary_selection& lines) {
   test& t = tests_[number];
-  if (!t.page) t.page = t.condition != nullptr ? page_of(t.condition->name()) : nullptr;
+  if (t.condition == nullptr || needs_format(kind, t.condition->name())) return truth::unknown;
+  if (!t.page) t.page = page_of(t.condition->name());
   if (*t.page == nullptr) return truth::unknown;
   const truth if_lacking =
       may_state_service(t.condition->name(), lines) ? truth::unknown : kind.if_lacking[number];

@@ -20,6 +20,9 @@ std::vector<const field_condition*> conditions_and_tests(const where_clause& whe
 bool may_have_page(const field_name& name);
 // Returns true if the summary shows that no line of the block has this field. May block on I/O.
 bool lacks_field(const block_ref& ref, const field_name& name);
+// Returns true if the summary shows that the built-in formats of the block's streams give every
+// line the level that the general rules give it (rule L14). May block on I/O.
+bool lists_format_levels(const block_ref& ref);
 
 // Selects all lines of a block, or only the lines in which one summarized field has a given value.
 struct summary_selection {
@@ -37,8 +40,8 @@ struct summary_selection {
 // This class blocks on I/O and is not thread-safe.
 class summary_judge {
  public:
-  // `q` must outlive this object.
-  explicit summary_judge(const query& q);
+  // `plan` must outlive this object.
+  explicit summary_judge(const scan_plan& plan);
 
   // Call this before any other method. `summaries` may be null.
   void set_file(std::shared_ptr<const file_summaries> summaries);
@@ -46,6 +49,8 @@ class summary_judge {
   // Returns `yes` if all of these lines meet the query's conditions, and `no` if none of them does.
   truth holds(const stream_kind& kind, const summary_selection& lines);
 
+  // Returns true if the field may come from the kind's log format, which summaries know nothing of.
+  bool needs_format(const stream_kind& kind, const field_name& name) const;
   // Returns null if there is no summary information about the field.
   const summary_page* page_of(const field_name& name);
   const summary_page* page_of(std::string_view name);
@@ -66,6 +71,7 @@ class summary_judge {
   truth judge(std::size_t number, const stream_kind& kind, const summary_selection& lines);
 
   const query& q_;
+  const bool trusts_format_levels_;
   std::shared_ptr<const file_summaries> summaries_;
   std::vector<test> tests_;  // The query's conditions, followed by the search's tests.
   std::map<std::string, summary_page_ptr, std::less<>> by_name_;

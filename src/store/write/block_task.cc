@@ -53,7 +53,7 @@ result<> block_task::add(encoded_block block, const batch& lines,
   if (needs_summary && indexes.summary) {
     made.summary = std::move(*indexes.summary);
   } else if (needs_summary) {
-    TRY_LET(made.summary, summarize(made.encoded, lines, disabled));
+    TRY_LET(made.summary, summarize(made.encoded, lines, disabled, formats));
   }
   if (needs_patterns) {
     TRY_LET(made.patterns, patterns_of_block(made.encoded, lines, disabled));

@@ -9,6 +9,7 @@
 
 #include "oklog/segment/summaries.h"
 #include "store/scan/kept_shapes.h"
+#include "store/summary/level_formats.h"
 #include "store/write/column_maker.h"
 
 namespace oklog {
@@ -51,6 +52,7 @@ struct block_task {
   bool needs_shares = false;
   bool needs_patterns = false;
   shortcut_set disabled;
+  level_formats formats;  // The summary depends on them.
 
   std::vector<finished_block> blocks;
   result<> outcome;

@@ -143,6 +143,8 @@ result<> piece_writer::write(filling_block& block) {
 
 result<> piece_writer::submit(std::unique_ptr<block_task> task) {
   task->needs_summary = sorter_ && !writes_draft();
+  if (task->needs_summary && !task->indexes.summary)
+    task->formats = level_formats_of(task->records, *labels_);
   task->packs_ids = sorter_.has_value();
   task->needs_shares = !labels_->empty();
   task->disabled = disabled_;

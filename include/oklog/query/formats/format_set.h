@@ -40,6 +40,9 @@ class format_set {
   bool has_builtin_ = true;
 };
 
+// Returns the value of the stream's `format_label`, or null. `labels` may be null.
+const std::string* format_label_of(const label_set* labels);
+
 // Decides which format applies to each stream.
 class format_choice {
  public:
@@ -58,7 +61,9 @@ class format_choice {
   // Returns true if the stream's format can give this field.
   bool has_field(const label_set* labels, std::string_view name) const;
   // Returns true if the format of any stream could give this field.
-  bool may_have_field(std::string_view name) const;
+  bool may_have_field(std::string_view name) const { return !with_field(name).empty(); }
+  // Returns those formats. They stay valid as long as this object or a copy of it exists.
+  std::vector<const log_format*> with_field(std::string_view name) const;
 
  private:
   format_set known_;

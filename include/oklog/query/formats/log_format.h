@@ -39,6 +39,7 @@ struct format_entry {
   line_level level = line_level::none;  // If this is `none`, the general rules decide.
   std::vector<format_field> fields;     // Each name occurs once. `level` is listed, `time` is not.
   field_texts texts;
+  std::size_t recent_rule = SIZE_MAX;  // The pattern that read() may try first next time.
 
   // Returns "" if the entry lacks the field.
   std::string_view find(std::string_view name) const;
@@ -89,6 +90,9 @@ class log_format {
   // Returns true if only the format may give this field to an entry that fits. The general rules
   // would also find a pair such as `user=root` in text that a visitor chose.
   bool reserves_field(std::string_view name) const;
+  // Returns true if every value of the field is a part of its entry, apart from colours. This is
+  // false for the level, and for numbers to which the format appends a unit.
+  bool quotes_field(std::string_view name) const;
 
   // Reads a stored entry, which may have several lines but no final line feed. Returns false, and
   // leaves `entry` empty, if the text does not fit. If `wanted` is the name of a field, other

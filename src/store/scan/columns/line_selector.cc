@@ -21,6 +21,8 @@ line_verdict verdict_from(truth holds) {
   return holds == truth::yes ? line_verdict::yes : line_verdict::no;
 }
 
+constexpr auto unless_no = [](auto own, auto other) { return other == 0 ? other : own; };
+
 // verdicts[i] = min(verdicts[i], by_fit[fits[i]]), 16 lines at a time.
 void apply_fits(std::span<line_verdict> verdicts, const field_fit* fits,
                 const std::array<line_verdict, 3> by_fit) {
@@ -45,17 +47,19 @@ void apply_fits(std::span<line_verdict> verdicts, const field_fit* fits,
 }
 
 // `condition` is null for a test of the text.
-bool has_columns_for(const field_condition* condition, const label_set* labels) {
+bool has_columns_for(const field_condition* condition, const label_set* labels,
+                     const block_choice& choice) {
   return condition != nullptr && condition->name().asks_text() &&
-         !needs_text(condition->name(), labels);
+         !needs_text(condition->name(), labels, choice);
 }
 
 test_bits tests_needing_text(const search_filter& search, const search_state& known,
-                             const label_set* labels, test_bits untestable) {
+                             const label_set* labels, const block_choice& choice,
+                             test_bits untestable) {
   test_bits tests = 0;
   for (std::size_t i = 0; i < search.size(); ++i) {
     if (known.decides(i)) continue;
-    if ((untestable >> i & 1) != 0 || !has_columns_for(search.condition(i), labels))
+    if ((untestable >> i & 1) != 0 || !has_columns_for(search.condition(i), labels, choice))
       tests |= test_bits{1} << i;
   }
   return tests;
@@ -63,8 +67,8 @@ test_bits tests_needing_text(const search_filter& search, const search_state& kn
 
 }  // namespace
 
-bool needs_text(const field_name& name, const label_set* labels) {
-  return name.is_computed() || name.format_for(labels) != nullptr ||
+bool needs_text(const field_name& name, const label_set* labels, const block_choice& choice) {
+  return name.is_computed() || choice.needs_format(name, labels) ||
          (name.asks_labels() && has_csv_columns(labels));
 }
 
@@ -77,6 +81,7 @@ result<line_selection> line_selector::select(columnar_block& block, const block_
   allows_regex_ = task.plan->uses(shortcut::template_regex);
   lists_matches_ = !task.plan->counting;
   used_regex_ = false;
+  choice_ = &choice;
   verdicts_.resize(ref.records);
   std::memset(verdicts_.data(), static_cast<int>(line_verdict::yes), verdicts_.size());
   levels_.clear();
@@ -91,6 +96,10 @@ result<line_selection> line_selector::select(columnar_block& block, const block_
     if (!has_any()) break;
     TRY_LET(const bool tested, keep_meeting(block, where, i));
     found.exact = found.exact && tested;
+  }
+  if (!found.exact && choice.format_words != nullptr && has_any()) {
+    TRY_LET(const auto has_words, judge_formula(block, choice.format_words->formula()));
+    change_verdicts(verdicts_, has_words.data(), unless_no);
   }
   if (!q.match->everything() && has_any()) {
     TRY_LET(found.matched, keep_matching(block, task));
@@ -207,7 +216,7 @@ result<bool> line_selector::keep_meeting(columnar_block& block, const where_clau
     some.by_fit.fill(line_verdict::yes);
     if ((some.open >> number & 1) == 0) continue;
     const auto [at, fresh] = known.try_emplace(some.labels, some.by_fit);
-    if (fresh && needs_text(condition.name(), some.labels)) {
+    if (fresh && needs_text(condition.name(), some.labels, *choice_)) {
       all_tested = false;
     } else if (fresh) {
       at->second = verdicts_for(condition, some.labels, (some.unwritten >> number & 1) != 0);
@@ -270,7 +279,6 @@ result<std::vector<line_verdict>> line_selector::judge_formula(columnar_block& b
 result<bool> line_selector::keep_matching(columnar_block& block, const scan_task& task) {
   if (block.ref().id_parts) return false;  // The ID parts have already left very few lines.
   TRY_LET(std::vector<line_verdict> found, judge_formula(block, task.q.match->formula()));
-  const auto unless_no = [](auto own, auto other) { return other == 0 ? other : own; };
   change_verdicts(verdicts_, found.data(), unless_no);
   change_verdicts(found, verdicts_.data(), unless_no);
   const std::size_t undecided = used_regex_ ? count_verdicts(found, line_verdict::unknown) : 0;
@@ -342,7 +350,7 @@ result<bool> line_selector::keep_searched(columnar_block& block, const search_fi
   for (const open_lines& some : open_) {
     if (!some.searched) continue;
     const test_bits skipped =
-        tests_needing_text(search, some.tests, some.labels, untestable_) & ~decided;
+        tests_needing_text(search, some.tests, some.labels, *choice_, untestable_) & ~decided;
     all_tested = all_tested && skipped == 0;
     pays = pays || skipped == 0 || search.can_fail(some.tests, skipped & ~judged);
   }
@@ -387,7 +395,8 @@ result<> line_selector::judge_test(columnar_block& block, const search_filter& s
       if ((some.tests.met >> test & 1) == 0) std::ranges::fill(lines, line_verdict::no);
     } else if (!by_words_[test].empty()) {
       std::copy_n(&by_words_[test][some.begin], lines.size(), lines.begin());
-    } else if ((untestable_ >> test & 1) != 0 || !has_columns_for(condition, some.labels)) {
+    } else if ((untestable_ >> test & 1) != 0 ||
+               !has_columns_for(condition, some.labels, *choice_)) {
       std::ranges::fill(lines, line_verdict::unknown);
     } else {
       if (fits.empty()) {

@@ -35,7 +35,7 @@ struct line_selection {
 };
 
 // Returns true if the columns cannot supply this field in a stream with `labels` (may be null).
-bool needs_text(const field_name& name, const label_set* labels);
+bool needs_text(const field_name& name, const label_set* labels, const block_choice& choice);
 
 // This class reuses its buffers and is not thread-safe.
 class line_selector {
@@ -87,6 +87,7 @@ class line_selector {
   bool has(line_verdict verdict) const { return has_verdict(verdicts_, verdict); }
   bool has_any() const { return has(line_verdict::yes) || has(line_verdict::unknown); }
 
+  const block_choice* choice_ = nullptr;  // This is valid only during select().
   std::vector<line_verdict> verdicts_;
   std::vector<open_lines> open_;
   std::vector<std::uint32_t> lines_;

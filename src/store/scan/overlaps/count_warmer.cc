@@ -4,6 +4,7 @@
 #include <functional>
 #include <utility>
 
+#include "oklog/query/formats/format_set.h"
 #include "oklog/segment/summaries.h"
 #include "oklog/store/scan.h"
 #include "store/scan/overlaps/overlap_check.h"
@@ -36,6 +37,8 @@ void count_warmer::preload(std::vector<segment_ptr> segments) {
   std::erase_if(segments, [](const segment_ptr& s) { return !s->streams || !s->file->indexes; });
   std::ranges::stable_sort(segments, {}, [](const segment_ptr& s) { return s->footer.max; });
   preloaded_ = std::move(segments);
+  // Compiling the formats would otherwise cost the first query more than counting a day's lines.
+  if (!preloaded_.empty()) (void)builtin_formats();
 }
 
 void count_warmer::step() {

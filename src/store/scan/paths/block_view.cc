@@ -52,7 +52,7 @@ error search_stopped() {
 }
 
 std::optional<where_clause::condition_bits> chosen_runs::open_for_all() const {
-  if (choice.has_csv_columns || choice.has_format_levels) return std::nullopt;
+  if (choice.has_csv_columns) return std::nullopt;
   if (std::ranges::count(choice.runs, false) > 0) return std::nullopt;
   const where_clause::condition_bits open = choice.asked.empty() ? 0 : choice.asked.front().open;
   const auto differs = [open](const auto& of) { return of.is != wanted::yes || of.open != open; };
@@ -68,6 +68,10 @@ result<> block_view::open(const scan_block& block, const erased_ptr& erased) {
 }
 
 void block_view::close() {
+  const std::optional<chosen_runs>& chosen = parts_.runs ? parts_.runs : parts_.streams;
+  if (chosen && chosen->choice.formats_agree) stats.profile.note(shortcut::format_levels, 1);
+  if (chosen && chosen->choice.format_words != nullptr)
+    stats.profile.note(shortcut::format_words, 1);
   if (parts_.columns != nullptr) stats.bytes_read += parts_.columns->block().take_bytes_read();
   parts_ = {};
 }

@@ -46,7 +46,8 @@ class aggregate_columns final : public access_path {
   };
 
   void divide(const block_columns& ids, const stream_labels* labels, const histogram_axis& axis);
-  result<bool> read_field(std::size_t name, columnar_block& block, const line_selection& selected);
+  result<bool> read_field(std::size_t name, columnar_block& block, const block_choice& choice,
+                          const line_selection& selected);
 
   const grouping* by_;
   const bool only_counts_;
@@ -86,7 +87,7 @@ result<path_outcome> aggregate_columns::run(block_view& view) {
   std::uint32_t arrays = 0;
   coded_.clear();
   for (std::size_t name = 0; name < fields_.size(); ++name) {
-    TRY_LET(const bool read, read_field(name, view.columns().block(), *selected));
+    TRY_LET(const bool read, read_field(name, view.columns().block(), all->choice, *selected));
     if (!read) return decline(decline_reason::needs_text);
     if (fields_[name].any_cut()) return decline(decline_reason::too_many_values);
     if (fields_[name].any_array()) arrays |= 1U << name;
@@ -143,6 +144,7 @@ void aggregate_columns::divide(const block_columns& ids, const stream_labels* la
 // As in field_reader::find(), the topic and labels take precedence. Returns false if text is
 // needed.
 result<bool> aggregate_columns::read_field(std::size_t name, columnar_block& block,
+                                           const block_choice& choice,
                                            const line_selection& selected) {
   const field_name& asked = by_->asked()[name];
   const auto is_decided = [&](const field_values& found) {
@@ -152,7 +154,7 @@ result<bool> aggregate_columns::read_field(std::size_t name, columnar_block& blo
   for (const record_origin& origin : origins_) {
     if (is_decided(reader_.find(asked, origin))) {
       ++decided;
-    } else if (needs_text(asked, origin.labels)) {
+    } else if (needs_text(asked, origin.labels, choice)) {
       return false;
     }
   }

@@ -110,7 +110,7 @@ class count_streams final : public access_path {
   // This is for a field that the topic and labels have not decided.
   needs needs_of(const block_ref& ref, const field_name& name, const label_set* labels) {
     if (!name.asks_text() || has_csv_columns(labels)) return needs::text;
-    if (name.format_for(labels) != nullptr) return needs::text;
+    if (runs_->choice.needs_format(name, labels)) return needs::text;
     if (reader_.find(name, {{}, labels}).there != truth::unknown) return needs::text;
     if (name.is_level()) return needs::levels;
     const bool lacking = labels != nullptr && !name.has_fallback(labels) && lacks_field(ref, name);
@@ -205,7 +205,8 @@ class count_values final : public access_path {
     for (std::size_t i = 0; i < all->ids.runs.size(); ++i) {
       const record_origin origin = all->choice.origin_of(all->ids, i);
       if (has_csv_columns(origin.labels)) return decline(decline_reason::csv_columns);
-      if (asked.format_for(origin.labels) != nullptr) return decline(decline_reason::needs_text);
+      if (all->choice.needs_format(asked, origin.labels))
+        return decline(decline_reason::needs_text);
       if (reader_.find(asked, origin).there == truth::yes)
         return decline(decline_reason::mixed_streams);
       falls_back = falls_back || asked.has_fallback(origin.labels);

@@ -43,7 +43,8 @@ class cached_patterns final : public access_path {
     TRY_LET(const chosen_runs* const streams, view.streams());
     const auto open = streams->open_for_all();
     if (!open) return decline(decline_reason::mixed_streams);
-    if (!block_pattern_counts::can_decide(where, *open)) return decline(decline_reason::needs_text);
+    if (streams->choice.has_format_levels || !block_pattern_counts::can_decide(where, *open))
+      return decline(decline_reason::needs_text);
     cached_ = ref.file->texts->find_shapes(ref.offset);
     if (cached_) {
       ++view.stats.blocks_cached;

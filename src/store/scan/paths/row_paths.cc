@@ -177,6 +177,11 @@ class row_scan final : public access_path {
         view.stats.profile.note(shortcut::required_words, 1);
       }
     }
+    if (view.plan.uses(shortcut::format_words) && match->everything()) {
+      TRY_LET(const chosen_runs* const all, view.runs());
+      unlabelled = all->choice.unlabelled;
+      if (all->choice.format_words != nullptr) match = all->choice.format_words;
+    }
     TRY_LET(const std::string_view text, view.text());
     if (!match->everything()) {
       TRY_LET(const std::size_t hits, finder_.find_in_block(view, *match));

@@ -25,6 +25,8 @@ class shaped_block {
  private:
   std::uint32_t source_of_stream(std::uint32_t topic, std::uint64_t stream);
   std::uint32_t with_service(std::uint32_t number, std::string_view service);
+  std::uint32_t with_format_level(std::uint32_t number, std::string_view text);
+  result<> read_format_levels();
   std::uint32_t add_source(shaped_lines::source source);
   result<> list_by_seconds(std::string_view head);
   result<bool> skim_levels(std::string_view head);
@@ -39,6 +41,9 @@ class shaped_block {
   integer_cache recent_;
   std::map<std::pair<std::uint32_t, std::uint64_t>, std::uint32_t> streams_;
   std::map<std::pair<std::uint32_t, std::string>, std::uint32_t> stated_;
+  const field_name level_;
+  format_entry entry_;
+  std::map<std::pair<std::uint32_t, line_level>, std::uint32_t> levelled_;
   std::deque<std::string> services_;
   std::optional<std::string> encoded_;
   pattern_cache memo_;

@@ -54,7 +54,10 @@ bool cuts_no_second(const block_ref& ref, const key_range& wanted) {
 
 }  // namespace
 
-shaped_block::shaped_block(block_view& view, const chosen_runs& runs) : view_(view), runs_(runs) {
+shaped_block::shaped_block(block_view& view, const chosen_runs& runs)
+    : view_(view),
+      runs_(runs),
+      level_("level", extraction().with_formats(view.q.extracted.formats())) {
   constexpr std::size_t streams_expected = 256;
   recent_.reserve(streams_expected);
   block_.last_ms = std::min(view.ref().max, view.wanted.last).ms();
@@ -87,6 +90,32 @@ std::uint32_t shaped_block::with_service(std::uint32_t number, std::string_view 
   if (fresh && reader_.find(stated_service(), source.origin).there != truth::yes)
     at->second = add_source(source);
   return at->second;
+}
+
+// Returns the source for a line of the source `number`, with the level that its log format gives.
+std::uint32_t shaped_block::with_format_level(std::uint32_t number, std::string_view text) {
+  shaped_lines::source source = block_.sources[number];
+  const log_format* const format = source.level ? nullptr : level_.format_for(source.origin.labels);
+  if (format == nullptr || !format->read(text, entry_, level_.name())) return number;
+  if (entry_.level == line_level::none) return number;
+  source.level = entry_.level;
+  const auto [at, fresh] = levelled_.try_emplace({number, entry_.level});
+  return fresh ? at->second = add_source(source) : at->second;
+}
+
+// Only the levels come from the text, so the table can still sample or skim the lines.
+result<> shaped_block::read_format_levels() {
+  if (!runs_.choice.has_format_levels || numbers_.empty()) return {};
+  TRY(view_.text());
+  TRY_LET(const oklog::batch records, view_.records());
+  std::uint32_t number = 0;
+  std::size_t next = 0;
+  records.for_each([&](const record_view& r) {
+    if (next == numbers_.size() || numbers_[next] != number++) return;
+    shaped_lines::line& line = block_.lines[next++];
+    line.source = with_format_level(line.source, r.text);
+  });
+  return {};
 }
 
 std::uint32_t shaped_block::add_source(shaped_lines::source source) {
@@ -143,7 +172,6 @@ result<bool> shaped_block::skim_levels(std::string_view head) {
 result<maybe_declined> shaped_block::read_shapes() {
   if (!view_.ref().columnar) return maybe_declined(decline_reason::needs_text);
   if (runs_.choice.has_csv_columns) return maybe_declined(decline_reason::csv_columns);
-  if (runs_.choice.has_format_levels) return maybe_declined(decline_reason::needs_text);
   TRY_LET(columns::reader* const reader, view_.open_for_patterns());
   if (reader == nullptr) return maybe_declined(decline_reason::needs_text);
   column_field field;
@@ -174,6 +202,7 @@ result<maybe_declined> shaped_block::read_shapes() {
     for (std::string_view& line : texts) line = take_until(rest, '\n');
     return texts;
   };
+  TRY(read_format_levels());
   return maybe_declined();
 }
 
@@ -183,7 +212,9 @@ result<maybe_declined> shaped_block::fill_without_ids(const block_question& aske
   if (!numbers_.empty() && asked.may_skim(view_.ref().min.ms(), view_.ref().max.ms())) {
     TRY_LET(block_.skimmed, skim_levels(head));
   }
-  return numbers_.empty() || block_.skimmed ? maybe_declined() : read_shapes();
+  if (!numbers_.empty() && !block_.skimmed) return read_shapes();
+  TRY(read_format_levels());
+  return maybe_declined();
 }
 
 result<maybe_declined> shaped_block::fill_from_columns(const line_selection& selected) {
@@ -200,7 +231,6 @@ result<maybe_declined> shaped_block::fill_from_columns(const line_selection& sel
 
 maybe_declined shaped_block::fill_from_rows(const row_batch& rows) {
   if (runs_.choice.has_csv_columns) return decline_reason::csv_columns;
-  if (runs_.choice.has_format_levels) return decline_reason::needs_text;
   const auto text_of = [&rows](std::size_t i) {
     return rows.text.substr(rows.rows[i].hit.begin, rows.rows[i].hit.size);
   };
@@ -218,6 +248,7 @@ maybe_declined shaped_block::fill_from_rows(const row_batch& rows) {
       const record_origin origin = block_.sources[source].origin;
       source = with_service(source, source_of(origin, text_of(i), reader).service);
     }
+    if (runs_.choice.has_format_levels) source = with_format_level(source, text_of(i));
     block_.lines.push_back({row.id, source, shapes[i]});
     ++totals_[row.topic].lines;
   }

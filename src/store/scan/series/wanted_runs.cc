@@ -94,7 +94,7 @@ result<bool> wanted_runs::keep_chosen(const block_choice& choice, stream_classes
     s.topic = examples_.topics[examples_.runs[i].topic];
     if (choice.labels) s.labels = choice.labels->find(s.topic, examples_.runs[i].stream);
     s.kind = classes.of(s.topic, s.labels);
-    if (s.kind && s.kind->needs_text) return false;
+    if (s.kind && s.kind->needs_text && !choice.formats_agree) return false;
   }
   if (!packed_head_.empty()) {
     TRY(split_by_stream());
