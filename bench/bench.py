@@ -37,6 +37,7 @@ import query
 import quiet
 import real
 import report
+import servers
 import standing
 import table
 import tls
@@ -46,10 +47,11 @@ WORKLOADS = {"ingest": ingest, "query": query, "latency": latency, "idle": idle,
              "cluster": cluster, "gossip": gossip, "forward": forward, "asked": asked, "page": page,
              "tls": tls, "inputs": inputs, "standing": standing, "fleet": fleet, "quiet": quiet, "grafana": grafana,
              "bucket": bucket, "erase": erase, "list": lists, "pods": pods, "alerts": alerts, "drops": drops, "changes": changes,
-             "large": large, "otlp": otlp, "acks": acks, "real": real}
+             "large": large, "otlp": otlp, "acks": acks, "real": real, "servers": servers}
 # The first fills the machine, the second takes a quarter of an hour, and simulates, the others need rsyslog, Chromium.
 BY_NAME_ONLY = {"cluster", "gossip", "forward", "page", "tls", "inputs", "standing", "fleet", "quiet", "grafana", "bucket",
-                "erase", "incidents", "list", "pods", "alerts", "drops", "changes", "large", "otlp", "acks", "real"}
+                "erase", "incidents", "list", "pods", "alerts", "drops", "changes", "large", "otlp", "acks", "real",
+                "servers"}
 NEED_DATA = {"drops", "ingest", "query", "cluster", "forward", "tls", "inputs", "standing", "otlp"}
 
 
