@@ -6,7 +6,9 @@
 #include <vector>
 
 #include "oklog/query/formats/format_set.h"
+#include "query/format_lines.h"
 #include "query/logger_lines.h"
+#include "query/program_lines.h"
 #include "query/quoted_level_lines.h"
 
 namespace oklog::test {
@@ -15,6 +17,13 @@ inline std::vector<std::string> parser_examples() {
   std::vector<std::string> examples;
   for (logger_line& line : logger_lines()) examples.push_back(std::move(line.text));
   for (quoted_level_line& line : quoted_level_lines()) examples.push_back(std::move(line.text));
+  for_each_format_line([&](const format_line& line) { examples.emplace_back(line.text); });
+  for (const std::string_view table : {request_table, program_table, ordinary_table}) {
+    for (std::string_view row : split(trim(table), '\n')) {
+      if (table == program_table) take_until(row, ' ');  // The row begins with the level.
+      if (!row.starts_with(' ')) examples.emplace_back(row);
+    }
+  }
   for (const format_ptr& format : builtin_formats()) {
     for (std::string& text : format_sample_texts(*format)) examples.push_back(std::move(text));
   }
