@@ -7,6 +7,7 @@ import { defineConfig, globalIgnores } from "eslint/config";
 import tseslint from "typescript-eslint";
 
 const testRunner = { from: "package", package: "node:test", name: ["test", "describe", "it"] };
+const useNavigation = "Only src/state/navigation.ts may use the history. Call one of its functions instead.";
 
 // Forbids every way to refer to a file in src/view. The built-in no-restricted-imports rule overlooks import() calls
 // and import() types.
@@ -74,6 +75,14 @@ export default defineConfig(
     ignores: ["src/view/**", "src/main.tsx"],
     plugins: { layers: { rules: { "no-view-imports": noViewImports } } },
     rules: { "layers/no-view-imports": "error" },
+  },
+  {
+    files: ["src/**/*.{ts,tsx}"],
+    ignores: ["src/state/navigation.ts"],
+    rules: {
+      "no-restricted-globals": ["error", { name: "history", message: useNavigation }],
+      "no-restricted-properties": ["error", ...["window", "globalThis", "self"].map((object) => ({ object, property: "history", message: useNavigation }))],
+    },
   },
   {
     files: ["**/*.mjs"],

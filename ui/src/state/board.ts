@@ -3,11 +3,12 @@
 import { batch, effect, signal, type ReadonlySignal } from "@preact/signals";
 import type { Saved } from "../node/saved.ts";
 import { timeIn, withTime } from "../search/params.ts";
+import { currentAddress, pushAddress, startNavigation } from "./navigation.ts";
 import { clearNotices } from "./notices.ts";
 import { results, showAddress, stop } from "./page.ts";
 import { readReportFromAddress, writeReportToAddress } from "./report_link.ts";
 
-const inAddress = () => new URLSearchParams(location.search).get("board") ?? "";
+const inAddress = () => new URLSearchParams(currentAddress()).get("board") ?? "";
 
 const shown = signal("");
 export const boardName: ReadonlySignal<string> = shown; // Empty if the UI is showing a search.
@@ -20,14 +21,13 @@ export const editedTile = signal<{ board: Saved; at: number; time: string } | un
 export const boardAddress = (name: string, time = ""): string => withTime(`?${new URLSearchParams({ board: name }).toString()}`, time);
 
 export function openBoard(name: string, time = ""): void {
-  if (boardAddress(name, time) !== location.search) history.pushState(null, "", boardAddress(name, time));
+  if (boardAddress(name, time) !== currentAddress()) pushAddress(boardAddress(name, time));
   showBoardOrSearch();
 }
 
 // Shows the dashboard or search in the URL, and updates the display whenever the URL changes.
 export function followAddress(): void {
-  showBoardOrSearch();
-  addEventListener("popstate", showBoardOrSearch);
+  startNavigation(showBoardOrSearch);
   effect(() => {
     void results.value; // Starting a search closes the dashboard.
     shown.value = inAddress();
@@ -45,6 +45,6 @@ function showBoardOrSearch(): void {
   stop();
   clearNotices();
   editedTile.value = undefined;
-  shownTime.value = timeIn(location.search);
+  shownTime.value = timeIn(currentAddress());
   shown.value = inAddress();
 }

@@ -2,6 +2,7 @@
 
 import { toAddress } from "../search/search.ts";
 import { sortOf } from "../search/sort.ts";
+import { replaceAddress } from "./navigation.ts";
 import { changeSort, editDraft, results } from "./page.ts";
 
 export const isColumn = (name: string): boolean => results.value.search.columns.includes(name);
@@ -13,6 +14,6 @@ export function toggleColumn(name: string): void {
   const columns = isColumn(name) ? shown.search.columns.filter((c) => c !== name) : [...shown.search.columns, name];
   editDraft({ columns });
   if (isColumn(name) && sortOf(shown.search)?.name === name) return changeSort("");
-  history.replaceState(history.state, "", toAddress({ ...shown.search, columns }));
+  replaceAddress(toAddress({ ...shown.search, columns }));
   shown.setColumns(columns); // This adds the findings on screen to the URL again.
 }

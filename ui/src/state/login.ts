@@ -6,6 +6,7 @@ import { listen } from "../base/wait.ts";
 import { markSignedIn, missingAccess } from "../node/ask.ts";
 import { leave, showToken, whoAsks, type Guest } from "../node/login.ts";
 import { endSession, hasSession, offersSignOn, renewSession, renewSessionIfDue, sessionExpiry, sessionName } from "../node/session.ts";
+import { restoreLink } from "./navigation.ts";
 
 const name = stored("oklog.guest", String, String);
 export const signedIn: ReadonlySignal<string> = name; // Empty unless a user signed in with a token.
@@ -66,7 +67,7 @@ export function beginSignOn(): void {
 
 // Finds out whether there is a single sign-on session, and keeps it alive. Call this before reading the address.
 export function keepSession(): void {
-  if (location.hash === savedLinkMarker) history.replaceState(null, "", location.pathname + (attempt(() => sessionStorage.getItem(linkKey)) ?? ""));
+  if (location.hash === savedLinkMarker) restoreLink(attempt(() => sessionStorage.getItem(linkKey)) ?? "");
   void whoAsks().then(adoptSession);
   setInterval(renewSessionIfDue, 1000);
   listen(window, "storage", (e) => void ((e as StorageEvent).key === signedOutKey && location.reload()));

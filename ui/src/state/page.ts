@@ -15,6 +15,7 @@ import { t } from "../words/words.ts";
 import { countOverTime } from "./histogram.ts";
 import { LiveResults } from "./live_results.ts";
 import { LookBack, unaskedMs } from "./look_back.ts";
+import { currentAddress, pushAddress, replaceAddress, savedPosition } from "./navigation.ts";
 import { whyNothing } from "./nothing_found.ts";
 import { clearNotices, sayOutcome, showNotice } from "./notices.ts";
 import { alreadyParsed, parse, parseOnceSignedIn } from "./parsing.ts";
@@ -47,7 +48,7 @@ export function editDraft(part: Partial<Search>): void {
 export function go(next: Search, start: Start = {}): void {
   withParsed(understood(next), (s, parsed) => {
     const address = toAddress(s);
-    if (address !== withoutReport(location.search)) history.pushState(null, "", address);
+    if (address !== withoutReport(currentAddress())) pushAddress(address);
     remember(s);
     open(s, parsed, start);
   });
@@ -98,10 +99,10 @@ export function stop(): void {
 }
 
 export function showAddress(): void {
-  const { search, error } = fromAddress(location.search);
+  const { search, error } = fromAddress(currentAddress());
   withParsed(search, (s, parsed) => {
     if (search.translation && toAddress(s) !== toAddress(search)) return showWithoutTyped();
-    open(s, parsed, (history.state as Start | null) ?? {});
+    open(s, parsed, savedPosition() ?? {});
     if (!error) return;
     stop();
     showNotice({ about: "form", level: "error", text: error });
@@ -110,9 +111,9 @@ export function showAddress(): void {
 
 // Handles a link that was edited so that its parameters no longer match its typed text. The parameters win.
 function showWithoutTyped(): void {
-  const p = new URLSearchParams(location.search);
+  const p = new URLSearchParams(currentAddress());
   p.delete("typed");
-  history.replaceState(history.state, "", `?${p.toString()}`);
+  replaceAddress(`?${p.toString()}`);
   showAddress();
 }
 

@@ -1,22 +1,3 @@
-// Tracks which dialog is open, if any.
+// Components open and close dialogs through these exports, and leave the history and the focus to navigation.ts.
 
-import { effect, signal } from "@preact/signals";
-
-export type Panel = "cluster" | "agents" | "standing" | "settings" | "keys" | "boards" | "pin" | "keep" | "drop" | "explain";
-
-export const panel = signal<Panel | undefined>(undefined);
-
-export function closePanel(): void {
-  panel.value = undefined;
-}
-
-// Keeps the agents panel in sync with its URL, which is /ui/#agents.
-export function keepPanel(): void {
-  const own = "#agents";
-  if (location.hash === own) panel.value = "agents";
-  effect(() => {
-    const open = panel.value === "agents";
-    if (open !== (location.hash === own))
-      history.replaceState(history.state, "", location.pathname + location.search + (open ? own : ""));
-  });
-}
+export { closePanel, panel, type Panel } from "./navigation.ts";

@@ -17,7 +17,7 @@ export interface Draft {
   document: Readonly<Record<string, unknown>>;
   seen?: DocumentVersion; // The version that the draft will replace.
   shown?: Range; // The time range that was being displayed.
-  typed?: Typed; // The form's text is stored here so that it is not lost when the panel is closed.
+  typed?: Typed; // The form's text is stored here so that Forward can restore it after Back has closed the panel.
 }
 
 export type Place =
@@ -32,9 +32,8 @@ export function openStanding(to: Place): void {
   panel.value = "standing";
 }
 
-// Opens the list, unless the user is filling in a form.
 export function openAll(): void {
-  openStanding(place.value.at === "form" ? place.value : { at: "list" });
+  openStanding({ at: "list" });
 }
 
 export function editStanding(seen: DocumentVersion): void {
@@ -42,7 +41,8 @@ export function editStanding(seen: DocumentVersion): void {
 }
 
 // Opens a form based on the search. An alert that is created from the Numbers tab monitors the charted statistic.
-export function beginFrom(kind: Kind, search: Search, shown?: Range): void {
+export function beginFrom(kind: Kind, search: Search, range?: Range): void {
+  const shown = range && !Number.isNaN(range.from + range.to) ? range : undefined; // The node may not have reported a range.
   const { tab, stat, field, by } = shownView.value;
   const calc = stat !== "count" && (field || !needsField(stat)) && functionOf(stat, shownView.value);
   const charted = kind === "alert" && tab === "numbers" && { by, ...(calc && { calc }) };

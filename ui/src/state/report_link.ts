@@ -6,6 +6,7 @@ import { withFixedTimes } from "../search/range.ts";
 import { fromAddress, toAddress, type Search } from "../search/search.ts";
 import { plainView } from "../search/view.ts";
 import { isOverview, keepExamining, reported, shownReport } from "./examined.ts";
+import { currentAddress, replaceAddress } from "./navigation.ts";
 import { results } from "./page.ts";
 import { Results } from "./results.ts";
 
@@ -28,15 +29,15 @@ export function reportSuffix(linked: Search): string {
 export function writeReportToAddress(): void {
   const { search, range } = results.value;
   if (!range.value) return;
-  const address = (withoutReport(location.search) + reportSuffix(search)).replace(/^&/, "?");
-  if (address !== location.search) history.replaceState(history.state, "", location.pathname + address + location.hash);
+  const address = (withoutReport(currentAddress()) + reportSuffix(search)).replace(/^&/, "?");
+  if (address !== currentAddress()) replaceAddress(address);
 }
 
 // When the user goes back or forward, the report on screen is reused if the URL names it.
 export function readReportFromAddress(): void {
-  const parameter = new URLSearchParams(location.search).get("changes");
+  const parameter = new URLSearchParams(currentAddress()).get("changes");
   if (!parameter) return;
-  const { search } = fromAddress(location.search);
+  const { search } = fromAddress(currentAddress());
   const known = [shownReport.value, reported.value].find((origin) => origin?.phase.value === "done" && parameterFor(origin, search) === parameter);
   keepExamining(known ?? withoutLines(fromAddress(parameter).search), search);
 }

@@ -24,6 +24,7 @@ const initial: Settings = { wrap: false, raw: false, bars: true, changes: true, 
 
 export const settings = stored("oklog.settings", readSettings);
 export const narrow = signal(false); // True if the window is as narrow as a phone screen.
+export const compact = signal(false); // True on a phone, whether it is held upright or sideways.
 export const medium = signal(false); // True if the window is too narrow for three cards side by side, as it is on a phone.
 
 export function choose(part: Partial<Settings>): void {
@@ -41,8 +42,9 @@ function readSettings(json: string): Settings {
 }
 
 export function applySettings(): void {
-  for (const [isWithin, px] of [[narrow, 720], [medium, 1100]] as const) {
-    const media = matchMedia(`(max-width: ${px}px)`);
+  const queries = [[narrow, "(max-width: 720px)"], [compact, "(max-width: 720px), (max-height: 500px)"], [medium, "(max-width: 1100px)"]] as const;
+  for (const [isWithin, query] of queries) {
+    const media = matchMedia(query);
     isWithin.value = media.matches;
     media.addEventListener("change", () => (isWithin.value = media.matches));
   }

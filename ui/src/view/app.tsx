@@ -5,6 +5,7 @@ import { Bar } from "./bar/bar.tsx";
 import { Bars } from "./bars/bars.tsx";
 import { Changes } from "./changes/changes.tsx";
 import { Panels } from "./cluster/cluster.tsx";
+import { Boundary } from "./dialogs/boundary.tsx";
 import { later } from "./dialogs/later.tsx";
 import { useKeys } from "./keys.ts";
 import { ListHead } from "./list/head.tsx";
@@ -21,7 +22,8 @@ const BoardPage = later(async () => (await import("./boards/board.tsx")).BoardPa
 const TileEditor = later(async () => (await import("./boards/editor.tsx")).TileEditor);
 const Welcome = later(async () => (await import("./welcome/welcome.tsx")).Welcome);
 
-// A dashboard has no search bar, but it still shows cluster problems and firing alerts.
+// A dashboard has no search bar, but it still shows cluster problems and firing alerts. It has no list either,
+// so <main> receives the focus when a dialog opens a dashboard.
 export function App(): JSX.Element {
   useKeys();
   const isBoard = boardName.value !== "";
@@ -33,7 +35,9 @@ export function App(): JSX.Element {
         <Panels />
         {editedTile.value && <TileEditor />}
       </header>
-      <main>{isBoard ? <BoardPage /> : awaitsFirstLine.value ? <Welcome /> : <SearchResults />}</main>
+      <main tabindex={isBoard ? -1 : undefined}>
+        <Boundary>{isBoard ? <BoardPage /> : awaitsFirstLine.value ? <Welcome /> : <SearchResults />}</Boundary>
+      </main>
     </>
   );
 }
@@ -41,13 +45,13 @@ export function App(): JSX.Element {
 function SearchResults(): JSX.Element {
   return (
     <>
-      <Side />
+      <Boundary><Side /></Boundary>
       <div class="results">
         <Login />
-        <Bars />
-        <Changes />
+        <Boundary><Bars /></Boundary>
+        <Boundary><Changes /></Boundary>
         <ListHead results={results.value} />
-        <OpenTab />
+        <Boundary><OpenTab /></Boundary>
       </div>
     </>
   );

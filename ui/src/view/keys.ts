@@ -67,7 +67,7 @@ function pressed(e: KeyboardEvent): void {
     const wasBusy = busy.value;
     if (wasBusy) stop();
     if (wasBusy || at === q) e.preventDefault(); // Otherwise the browser would clear the search box.
-  } else if (known && settings.value.shortcuts && !typing && !isModified(e) && !e.defaultPrevented) {
+  } else if (known && settings.value.shortcuts && !typing && !panel.value && !isModified(e) && !e.defaultPrevented) {
     known.act!(e.key);
     e.preventDefault();
   } else if (e.key === "ArrowDown" && at === q) {

@@ -17,6 +17,8 @@ export const keepZh: Record<string, string> = {
   "The shorter period takes effect in {time}, and can be undone until then.": "缩短的期限将在 {time}后生效，在此之前可以撤销。",
   "At that time, {size} will be moved to the trash.": "届时 {size} 将移入回收区。",
   "{size} of older lines share partitions with other topics, so they will remain until {time}.": "{size} 的旧日志与其他主题共用分区，会保留到 {time}。",
+  "Retention and drop rules": "保留期限和丢弃规则",
+  "The rule has not been saved yet. Check the preview, and then save it.": "规则尚未保存。请先查看预览，然后再保存。",
   "Drop rules": "丢弃规则",
   "Rule": "规则",
   "Lines dropped": "已丢弃行数",

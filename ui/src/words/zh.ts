@@ -26,6 +26,7 @@ export const zh: Record<string, string> = {
 
   // Times.
   "Time": "时间",
+  "Manage": "管理",
   "last 5 minutes": "最近 5 分钟",
   "last 15 minutes": "最近 15 分钟",
   "last hour": "最近 1 小时",
@@ -106,6 +107,7 @@ export const zh: Record<string, string> = {
   "Could not copy": "复制失败",
   "Copy line": "复制此行",
   "Copy link": "复制链接",
+  "Copy link to this search": "复制此搜索的链接",
   "1 character": "1 个字符",
   "{n} characters": "{n} 个字符",
   "Show from the start": "从头显示",
@@ -295,6 +297,8 @@ export const zh: Record<string, string> = {
   "Alerts: 1 firing": "告警：1 个触发中",
   "Alerts: {n} firing": "告警：{n} 个触发中",
   "Alerts and outputs": "告警和输出",
+  "Part of the web UI failed ({error}).": "页面的一部分出错（{error}）。",
+  "Reload": "刷新",
   "Part of the web UI could not be loaded. Reload this page.": "页面的一部分未能加载，请刷新页面。",
   "Alert me": "设置告警",
   "Get notified when too many or too few lines match": "当此类日志过多或过少时通知",

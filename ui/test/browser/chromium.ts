@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core";
+import { reportLostFocus } from "./focus.ts";
 
 export const flags = [
   "--no-sandbox",
@@ -60,6 +61,7 @@ export class Watched {
       locale: "en-GB",
       ...options,
     });
+    await context.addInitScript(reportLostFocus);
     const page = await context.newPage();
     page.setDefaultTimeout(20_000);
     const watched = new Watched(page, new URL(url).host);

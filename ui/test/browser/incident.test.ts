@@ -217,7 +217,7 @@ test("incident: a link to a search, a finding or a line shows the findings and t
 
   await w.page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
   await w.page.locator(".row .time").last().click();
-  await w.page.getByRole("button", { name: "Copy link" }).click();
+  await w.page.getByRole("button", { name: "Copy link", exact: true }).click();
   await w.text("#line", /Copied/);
   await (await showsEvidence(await w.page.evaluate(() => navigator.clipboard.readText()))).close();
   await w.close();

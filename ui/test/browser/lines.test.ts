@@ -318,7 +318,7 @@ test("lines: a link to a line opens with that line highlighted, and the Back but
   const copied = w.page.evaluate(
     () => new Promise<string>((done) => (navigator.clipboard.writeText = async (t) => done(t))),
   );
-  await w.page.getByRole("button", { name: "Copy link" }).click();
+  await w.page.getByRole("button", { name: "Copy link", exact: true }).click();
   const other = await Watched.open(browser, await copied);
   await other.text('.row > [aria-selected="true"] .line', /^line 20 of many$/);
   assert.ok(await other.page.getByText("line 20 of many", { exact: true }).isVisible());

@@ -109,7 +109,7 @@ test("real logs: a click or Enter on an ID in the panel finds its lines in all s
   await w.text("#count", /^4 lines$/);
   assert.deepEqual((await w.page.locator(".row .topic").allTextContents()).sort(), [...services].sort());
   await openLine(w);
-  await w.page.getByRole("button", { name: "Copy link" }).focus();
+  await w.page.getByRole("button", { name: "Copy link", exact: true }).focus();
   for (const key of ["Tab", "ArrowRight", "ArrowRight", "Enter"]) await w.page.keyboard.press(key);
   await w.text("#count", /^8 lines$/);
   assert.equal(new URL(w.page.url()).searchParams.get("q"), order);

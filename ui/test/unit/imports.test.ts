@@ -56,6 +56,14 @@ test("imports: ESLint rejects every form of import from src/view in src/state", 
   assert.equal(await errors("src/main.tsx", 'import "./view/app.tsx";'), 0);
 });
 
+test("imports: ESLint lets only src/state/navigation.ts use the history", async () => {
+  const eslint = new ESLint({ cwd: process.env.OKLOG_UI, overrideConfig: tseslint.configs.disableTypeChecked });
+  for (const source of ["history.back();", "window.history.back();"]) {
+    const errors = async (filePath: string) => (await eslint.lintText(source, { filePath }))[0]!.errorCount;
+    assert.deepEqual([await errors("src/view/app.tsx"), await errors("src/state/navigation.ts")], [1, 0], source);
+  }
+});
+
 test("imports: each folder imports only from lower layers", () => {
   const layer = (file: string) => layers.indexOf(file.split("/")[0]!);
   for (const file of files) {

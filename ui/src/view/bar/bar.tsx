@@ -3,6 +3,7 @@
 
 import { signal } from "@preact/signals";
 import type { JSX } from "preact";
+import { localTime } from "../../search/clock.ts";
 import { emptySearch } from "../../search/search.ts";
 import { withSort } from "../../search/sort.ts";
 import { draft, go, results } from "../../state/page.ts";
@@ -69,13 +70,27 @@ function Home(): JSX.Element {
 
 const shortUnits: Record<string, string> = { m: text("{n} min"), h: text("{n} h"), d: text("{n} d") };
 
+// Describes the time range as "6 h", "14:00–14:20" or "12-20–12-23". The day is returned too, unless it is today.
+function rangeLabel(): [range: string, day?: string] {
+  const { window } = draft.value;
+  if (window !== "absolute") return [t(shortUnits[window.at(-1)!]!, { n: parseInt(window) })];
+  const { search, range } = results.value;
+  const { from = NaN, to = NaN } = range.value ?? {};
+  if (Number.isNaN(from + to)) return [t("Time")];
+  const [first, last] = [localTime(from), localTime(to)];
+  const isLong = to - from >= 86_400_000;
+  const short = ({ date, time }: typeof first) => (isLong ? date.slice(5) : time.slice(0, 5));
+  const isToday = first.date === localTime(Date.now()).date;
+  return [`${short(first)}–${search.window === "absolute" && search.to ? short(last) : t("now")}`, isLong || isToday ? "" : first.date.slice(5)];
+}
+
 // This button appears only on phones. Its label shows the time range, because the time controls are collapsed.
 function Fold(): JSX.Element {
-  const { window } = draft.value;
+  const [range, day] = rangeLabel();
   return (
     <Button id="fold" title={t("Time range and live view")} aria-expanded={unfolded.value} onClick={() => (unfolded.value = !unfolded.value)}>
-      {t(shortUnits[window.at(-1)!] ?? text("Time"), { n: parseInt(window) })} {unfolded.value ? "▴" : "▾"}
-      <Zone />
+      {range} {unfolded.value ? "▴" : "▾"}
+      <span>{day} <Zone /></span>
     </Button>
   );
 }

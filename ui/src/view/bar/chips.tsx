@@ -6,7 +6,7 @@ import { isWord, labelOf, opposite, typedChip, type Chip } from "../../search/ch
 import { where } from "../../search/condition.ts";
 import { chips, replaceChip, rewriteChip } from "../../state/box.ts";
 import { change, draft } from "../../state/page.ts";
-import { narrow } from "../../state/settings.ts";
+import { compact } from "../../state/settings.ts";
 import { LineText } from "../../text/line_view.tsx";
 import { patternLabel } from "../../state/pattern_names.ts";
 import { t } from "../../words/words.ts";
@@ -15,12 +15,14 @@ import { Menu } from "../dialogs/menu.tsx";
 import { meaningOf, noteOf } from "./chip_texts.ts";
 import "./chips.css";
 
+const wrappedMax = 3; // On a phone, any more chips than this share a single row.
+
 export function Chips(): JSX.Element {
   const all = chips.value.map((chip, at) => ({ chip, at }));
   const shown = (typed: boolean) =>
     all.filter(({ chip }) => Boolean(chip.term ?? chip.linked) === typed).map((one) => <ChipView key={one.at} {...one} />);
   return (
-    <div class="chips">
+    <div class={all.length > wrappedMax ? "chips" : "chips few"}>
       <span id="terms">{shown(true)}</span>
       <span id="conditions">{shown(false)}</span>
       {all.length === 0 && <Examples />}
@@ -52,7 +54,7 @@ interface ChipProps {
 // Moves the focus to the search box before the focused control is removed, except on phones, where that would open
 // the on-screen keyboard.
 function keepFocus(): void {
-  if (!narrow.value) document.getElementById("q")!.focus();
+  if (!compact.value) document.getElementById("q")!.focus();
 }
 
 function put(at: number, ...others: Chip[]): void {

@@ -16,9 +16,10 @@ interface PointerProps {
   point: (to: Stretch | undefined) => void;
   name: string; // The name of the chart.
   spoken: (s: Stretch) => string; // Describes the selection's figures for screen readers.
+  open?: (selected: Stretch) => void; // Replaces zooming if the chart does not belong to the current search.
 }
 
-export function Pointer({ h, pointed, point, name, spoken }: PointerProps): JSX.Element {
+export function Pointer({ h, pointed, point, name, spoken, open }: PointerProps): JSX.Element {
   const drawing = useRef(false);
   const last = h.counts.length - 1;
   const barAt = (e: PointerEvent) => {
@@ -31,6 +32,7 @@ export function Pointer({ h, pointed, point, name, spoken }: PointerProps): JSX.
   };
   const zoom = (to: Stretch | undefined) => {
     leave();
+    if (open) return to && open(to);
     const empty = to && h.total !== undefined && linesOf(h, to) === 0;
     if (to && !empty) zoomTo(timeOf(h, to, results.value.range.value));
   };
@@ -38,7 +40,7 @@ export function Pointer({ h, pointed, point, name, spoken }: PointerProps): JSX.
     const next = step({ ...leftRight, ...homeEnd }, e.key, pointed?.at ?? last + 1, last + 1);
     if (next !== undefined) point({ begun: e.shiftKey ? (pointed?.begun ?? next) : next, at: next });
     else if (e.key === "Enter") zoom(pointed);
-    else if (e.key === "Backspace") zoomOut();
+    else if (e.key === "Backspace" && !open) zoomOut();
     else if (e.key === "Escape" && pointed) leave();
     else return;
     e.preventDefault();

@@ -102,7 +102,8 @@ function optionsFor(box: HTMLElement, spans: { current: Histogram | undefined },
       {
         ...labels,
         size: axisPx,
-        space: 70,
+        // Labels without seconds are short, so a narrow chart can place them closer together.
+        space: (_u, _axis, from, to, px) => (px < 400 && to - from >= 5 * minute ? markPx + 4 : 70),
         grid: { show: false },
         values: (u, splits, _axis, _space, step) =>
           splits.map((ms) => (isCut(u.valToPos(ms, "x"), u.bbox.width / devicePixelRatio) ? "" : timeMark(ms, step))),

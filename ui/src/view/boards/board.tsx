@@ -3,8 +3,9 @@
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { tilesOf, titleOf, withTiles, type Saved, type Tile } from "../../node/saved.ts";
-import { withTime } from "../../search/params.ts";
-import { emptySearch, fromAddress } from "../../search/search.ts";
+import { timeIn, withTime } from "../../search/params.ts";
+import { rangeAt, withFixedTimes } from "../../search/range.ts";
+import { emptySearch, fromAddress, toAddress } from "../../search/search.ts";
 import { boardAddress, boardName, boardTime, editedTile, openBoard } from "../../state/board.ts";
 import { go } from "../../state/page.ts";
 import { create } from "../../state/saved.ts";
@@ -14,15 +15,19 @@ import { t } from "../../words/words.ts";
 import { describe } from "../saved/describe.ts";
 import { Tools } from "../cluster/tools.tsx";
 import { Button } from "../controls.tsx";
+import { Boundary } from "../dialogs/boundary.tsx";
 import { CopyButton } from "../line/copy.tsx";
 import { Login } from "../login/login.tsx";
 import { SearchLink } from "../saved/link.tsx";
 import { useSaving } from "../saved/saving.tsx";
 import { TitleField } from "../saved/title_field.tsx";
+import { adoptStyles } from "../styles.ts";
 import { tileName } from "./tile_name.ts";
 import { TileInside } from "./tiles.tsx";
 import { BoardTime } from "./time.tsx";
-import "./boards.css";
+import styles from "./boards.css?inline";
+
+adoptStyles(styles);
 
 export function BoardPage(): JSX.Element {
   return <Board key={boardName.value} name={boardName.value} />;
@@ -57,7 +62,7 @@ function Board({ name }: { name: string }): JSX.Element {
         {seen && editing && boardTime.value && <Button onClick={() => void saveTime(seen)}>{t("Save this time range")}</Button>}
         {seen?.readOnly && <Button onClick={() => void copy(seen)}>{t("Save a copy")}</Button>}
         {seen && !seen.readOnly && <Button aria-pressed={editing} onClick={() => setEditing(!editing)}>{t("Edit")}</Button>}
-        {seen && <CopyButton text={() => new URL(boardAddress(name, boardTime.value), location.href).href}>{t("Copy link")}</CopyButton>}
+        {seen && <CopyButton text={() => new URL(boardAddress(name, fixedTime(seen)), location.href).href}>{t("Copy link")}</CopyButton>}
         {document.fullscreenEnabled && <Button class="wall" onClick={toggleFullScreen}>{t("Full screen")}</Button>}
         <Tools />
       </div>
@@ -77,6 +82,14 @@ function toggleFullScreen(): void {
 
 const atBoardTime = (tile: Tile): Tile => ({ ...tile, query: withTime(tile.query, boardTime.value) });
 
+// Returns the time range on screen as absolute times. A link has only one range, so tiles with different ranges keep them.
+function fixedTime(board: Saved): string {
+  const now = Date.now();
+  const searches = tilesOf(board.document).map((tile) => fromAddress(atBoardTime(tile).query, now).search);
+  const times = new Set(searches.map((search) => timeIn(toAddress(withFixedTimes(search, rangeAt(search, now))))));
+  return times.size === 1 ? [...times][0]! : boardTime.value;
+}
+
 type Change = (tiles: Tile[]) => void;
 
 // Each tile's Preact key is based on its content, so that a tile keeps its data when it is moved or renamed.
@@ -95,7 +108,7 @@ function Grid({ board, change }: { board: Saved; change?: Change }): JSX.Element
       {tiles.map((tile, at) => (
         <section key={keys[at]} class="tile">
           <TileHead board={board} at={at} change={change} />
-          <TileInside key={boardTime.value} {...atBoardTime(tile)} />
+          <Boundary key={boardTime.value}><TileInside {...atBoardTime(tile)} /></Boundary>
         </section>
       ))}
     </div>

@@ -1,6 +1,7 @@
 // Renders the contents of a dashboard's tiles. Each tile loads and refreshes its own data.
 
 import type { ComponentChildren, JSX } from "preact";
+import type { Pattern } from "../../node/patterns.ts";
 import type { Tile } from "../../node/saved.ts";
 import { capitalized, said } from "../../node/said.ts";
 import { moment } from "../../search/clock.ts";
@@ -23,6 +24,7 @@ import { summaryOf } from "../patterns/summary.ts";
 import { FewLines } from "../list/few_lines.tsx";
 import { PatternTable } from "../patterns/table.tsx";
 import { shortcoming } from "../tabs/shortcoming.tsx";
+import { BarLinks, lineLink, patternLink } from "./links.tsx";
 
 const patternsMax = 8;
 
@@ -44,7 +46,7 @@ function refreshing<T>(counter: Counter<T>, draw: (value: T, search: Search) => 
   };
 }
 
-const BarsTile = refreshing(countBars, ({ bars, shadow }, { view }) => (
+const BarsTile = refreshing(countBars, ({ bars, shadow }, search) => (
   <>
     <p class="figures">
       <strong>{lineCount(linesOf(bars, whole(bars)))}</strong>
@@ -52,12 +54,13 @@ const BarsTile = refreshing(countBars, ({ bars, shadow }, { view }) => (
         <span key={level}><i class="swatch" style={{ background: levelColour(level) }} />{levelName(level)} <b>{number(lines)}</b></span>
       ))}
     </p>
-    <div class="chart"><Plot histogram={bars} shadow={shadow.value} /></div>
-    {view.compare && <Earlier compare={view.compare} h={bars} shadow={shadow} />}
+    <div class="chart"><Plot histogram={bars} shadow={shadow.value} /><BarLinks histogram={bars} search={search} /></div>
+    {search.view.compare && <Earlier compare={search.view.compare} h={bars} shadow={shadow} />}
   </>
 ));
 
-const NumbersTile = refreshing(countNumbers, (numbers, { view }) => {
+const NumbersTile = refreshing(countNumbers, (numbers, search) => {
+  const { view } = search;
   if (numbers.groups.length === 0) return <p>{noNumbers(view)}</p>;
   return (
     <>
@@ -67,7 +70,7 @@ const NumbersTile = refreshing(countNumbers, (numbers, { view }) => {
           return g.group === "all" ? <strong>{result}</strong> : <span><GroupName of={g} place={place} /> <b>{result}</b></span>;
         })}
       </p>
-      <div class="chart"><Curves numbers={numbers} /></div>
+      <div class="chart"><Curves numbers={numbers} />{numbers.spans && <BarLinks histogram={numbers.spans} search={search} />}</div>
     </>
   );
 });
@@ -76,15 +79,16 @@ const ListTile = refreshing(firstLines, (lines, search) => {
   const sort = sortOf(search);
   if (lines.length === 0 && sort) return <p>{t("No matching line has the field {name}.", { name: sort.name })}</p>;
   if (lines.length === 0) return <p>{t("No lines match in this time range.")}</p>;
-  return <FewLines lines={lines} />;
+  return <FewLines lines={lines} link={(line, content) => lineLink(search, line, content)} />;
 });
 
-const PatternsTile = refreshing(countPatterns, (patterns, { view }) => {
+const PatternsTile = refreshing(countPatterns, (patterns, search) => {
   const shown = patterns.shown.slice(0, patternsMax);
+  const link = (pattern: Pattern, content: ComponentChildren) => patternLink(search, pattern, patterns.since, content);
   return (
     <>
       <p>{summaryOf(patterns, shown.length)}</p>
-      {shown.length > 0 && <div class="rows" tabindex={0}><PatternTable patterns={shown} showsGrowth={view.rank === "growth"} /></div>}
+      {shown.length > 0 && <div class="rows" tabindex={0}><PatternTable patterns={shown} showsGrowth={search.view.rank === "growth"} link={link} /></div>}
     </>
   );
 });

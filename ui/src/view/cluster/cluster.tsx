@@ -3,7 +3,7 @@
 import type { ComponentChildren, JSX } from "preact";
 import { firstProblem } from "../../state/banner.ts";
 import { cluster } from "../../state/cluster.ts";
-import { closePanel, panel, type Panel } from "../../state/panel.ts";
+import { panel, type Panel } from "../../state/panel.ts";
 import { capitalized } from "../../node/said.ts";
 import { andMore, t, text } from "../../words/words.ts";
 import { Button, withCode } from "../controls.tsx";
@@ -38,7 +38,7 @@ const Explain = later(async () => (await import("../list/explain.tsx")).ExplainP
 const Settings = later(async () => (await import("../settings/settings.tsx")).Settings);
 const Keys = later(async () => (await import("../settings/settings.tsx")).Keys);
 
-const panels: Record<Panel, [title: string, Inside: () => JSX.Element]> = {
+const panels: Record<Exclude<Panel, "fields">, [title: string, Inside: () => JSX.Element]> = {
   cluster: [text("Cluster"), Health],
   agents: [text("Agents"), Agents],
   standing: [text("Alerts and outputs"), Standing],
@@ -52,10 +52,10 @@ const panels: Record<Panel, [title: string, Inside: () => JSX.Element]> = {
 };
 
 export function Panels(): ComponentChildren {
-  if (!panel.value) return null;
+  if (!panel.value || panel.value === "fields") return null; // The sidebar renders its own dialog.
   const [title, Inside] = panels[panel.value];
   return (
-    <Dialog key={panel.value} title={t(title)} onclose={closePanel}>
+    <Dialog key={panel.value} title={t(title)}>
       <Inside />
     </Dialog>
   );

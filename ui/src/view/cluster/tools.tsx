@@ -1,4 +1,5 @@
-// Shows the toolbar buttons for the cluster status, dashboards, agents, alerts, settings and keyboard shortcuts.
+// Shows the toolbar buttons for the cluster status, dashboards, agents, alerts, settings and keyboard shortcuts,
+// and a menu that lists the panels by name.
 
 import type { ComponentChildren, JSX } from "preact";
 import { sessionName } from "../../node/session.ts";
@@ -6,9 +7,12 @@ import type { Level } from "../../node/status.ts";
 import { expanded, hasDismissed, toggleBanner } from "../../state/banner.ts";
 import { cluster, responds } from "../../state/cluster.ts";
 import { panel, type Panel } from "../../state/panel.ts";
+import { compact } from "../../state/settings.ts";
 import { ofNodes } from "../../words/quantities.ts";
 import { t, text } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
+import { later } from "../dialogs/later.tsx";
+import { Menu } from "../dialogs/menu.tsx";
 import { Bell } from "../standing/firing.tsx";
 import "./cluster.css";
 
@@ -18,6 +22,8 @@ export const levelNames: Record<Level, string> = {
   error: text("Problem"),
   unknown: text("Unknown"),
 };
+
+const ManageChoices = later(async () => (await import("./manage.tsx")).ManageChoices);
 
 export function Tools(): JSX.Element {
   return (
@@ -42,6 +48,7 @@ export function Tools(): JSX.Element {
         </svg>
       </PanelButton>
       <Bell />
+      <Menu name={t("Manage")} button={compact.value ? "☰" : `${t("Manage")} ▾`} whileOpen={<ManageChoices />} />
       {sessionName.value && (
         <Button id="user" title={t("Signed in as {name}", { name: sessionName.value })} onClick={() => (panel.value = "settings")}>
           {sessionName.value}

@@ -4,6 +4,7 @@ import { signal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import { t } from "../../words/words.ts";
+import { FailedPart } from "./boundary.tsx";
 
 type Panel<Props extends [object?]> = (...props: Props) => JSX.Element;
 
@@ -23,6 +24,6 @@ export function later<Props extends [object?]>(load: () => Promise<Panel<Props>>
     useEffect(() => void begin(), []);
     const Inside = loaded.value as Panel<[object]> | undefined;
     if (Inside) return <Inside {...props} />;
-    return <p>{failed.value ? t("Part of the web UI could not be loaded. Reload this page.") : t("loading …")}</p>;
+    return failed.value ? <FailedPart text={t("Part of the web UI could not be loaded. Reload this page.")} /> : <p>{t("loading …")}</p>;
   };
 }

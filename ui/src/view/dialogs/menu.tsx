@@ -9,7 +9,7 @@ interface MenuProps {
   name: string; // The label for screen readers.
   button: ComponentChildren;
   whileOpen?: ComponentChildren; // Content that appears first and is rendered only while the menu is open.
-  children: ComponentChildren;
+  children?: ComponentChildren;
 }
 
 export function Menu({ name, button, whileOpen, children }: MenuProps): JSX.Element {

@@ -57,7 +57,11 @@ export function DropForm(): JSX.Element {
       <TextInput id={`drop-${key}`} required={key === "name"} placeholder={placeholder} value={rule[key] ?? ""} set={(to) => draftDropRule({ ...rule, [key]: to })} />
     </>
   );
+  // Dropped lines cannot be recovered, so a rule is never saved before its preview has been shown.
+  const [submittedEarly, setSubmittedEarly] = useState<DropDraft>();
   const save = async () => {
+    setSubmittedEarly(plan ? undefined : rule);
+    if (!plan) return;
     const done = await changeDropRule("PUT", rule, anyway);
     if (done.kind === "done") panel.value = "keep";
     else setWritten(done);
@@ -75,10 +79,11 @@ export function DropForm(): JSX.Element {
         {!answer && t("counting …")}
         {plan && <Effects {...plan} />}
         {answer && !plan && <Refusal written={{ kind: "refused", why: answer.why }} />}
+        {submittedEarly === rule && <p><b>{t("The rule has not been saved yet. Check the preview, and then save it.")}</b></p>}
       </div>
       <div class="decide">
         <Refusal written={written} ahead />
-        <button type="submit" class={anyway ? "grave" : "main"} disabled={!plan}>
+        <button type="submit" class={anyway ? "grave" : "main"} disabled={answer && !plan}>
           {anyway ? t("Save anyway") : t("Save")}
         </button>
         <Button onClick={closePanel}>{t("Cancel")}</Button>

@@ -1,7 +1,7 @@
 // Edits one topic's retention periods. The form previews the savings or cost before the change can be saved.
 
 import type { JSX } from "preact";
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { SaveResult } from "../../node/documents.ts";
 import { changeTo, type Change, type Keeping, type Plan } from "../../node/keep.ts";
 import { said } from "../../node/said.ts";
@@ -29,20 +29,28 @@ export function KeepForm({ first, keeping, close }: { first: Change; keeping: Ke
     if (done.kind === "done") close();
     else setWritten(done);
   };
+  // A change that is submitted before its preview has loaded is saved afterwards, unless the node objects to it.
+  const [submitted, setSubmitted] = useState<Change>();
+  useEffect(() => {
+    if (submitted !== change || !answer) return;
+    setSubmitted(undefined);
+    if (plan && !plan.refusal && !anyway) void save();
+  }, [submitted, answer]);
   return (
-    <Form class="standing-form" submit={save}>
+    <Form class="standing-form" submit={() => (answer ? save() : setSubmitted(change))}>
       <h3 ref={heading} tabIndex={-1}>{topic}</h3>
       <label for="keep-disk">{t("On disk")}</label>
       <TextInput required placeholder="36h, 7d, 2w" {...bind("disk")} />
       {keeping.hasBucket && <label for="keep-bucket">{t("In the bucket")}</label>}
       {keeping.hasBucket && <TextInput placeholder={t("none (or enter 90d, 2y)")} {...bind("bucket")} />}
       <div class="preview" role="status">
+        {!answer && t("counting …")}
         {plan && <Effects {...plan} />}
         {answer && !plan && <Refusal written={{ kind: "refused", why: answer.why }} />}
       </div>
       <div class="decide">
         <Refusal written={written} ahead />
-        <button type="submit" class={anyway ? "grave" : "main"} disabled={!plan || Boolean(plan.refusal)}>
+        <button type="submit" class={anyway ? "grave" : "main"} disabled={answer && (!plan || Boolean(plan.refusal))}>
           {anyway ? t("Save anyway") : t("Save")}
         </button>
         {removable && <Button onClick={() => setChange({ topic })}>{t("Use the default")}</Button>}

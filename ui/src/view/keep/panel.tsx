@@ -1,7 +1,7 @@
 // The retention panel lists each topic's retention period and storage use, or shows the form for one topic.
 
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { changeTo, typedTime, type Change, type Keeping, type Kept, type Times, type TopicKeeping } from "../../node/keep.ts";
 import { withNames } from "../../node/names.ts";
 import { said } from "../../node/said.ts";
@@ -19,10 +19,17 @@ type Edit = (change: Change) => void;
 export function KeepPanel(): JSX.Element {
   const loaded = useKeeping();
   const [change, edit] = useState<Change>();
+  const self = useRef<HTMLDivElement>(null);
+  // When the form closes, the focus returns to its topic.
+  const editedTopic = useRef<string>(undefined);
+  useLayoutEffect(() => {
+    if (change) editedTopic.current = change.topic;
+    else [...(self.current?.querySelectorAll<HTMLElement>("button.name") ?? [])].find((button) => button.textContent === editedTopic.current)?.focus();
+  }, [change]);
   const keeping = loaded?.keeping;
   if (!keeping) return <p>{loaded ? t("Retention by topic is not available on this node.") : t("loading …")}</p>;
   return (
-    <div class="health standing">
+    <div class="health standing" ref={self}>
       {change ? <KeepForm first={change} keeping={keeping} close={() => edit(undefined)} /> : <Topics keeping={keeping} edit={edit} />}
     </div>
   );

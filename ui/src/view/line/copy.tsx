@@ -5,13 +5,14 @@ import { Button } from "../controls.tsx";
 
 interface CopyProps {
   text: () => string;
+  name?: string; // Distinguishes the button for screen readers if another one has the same text.
   children: ComponentChildren;
 }
 
-export function CopyButton({ text, children }: CopyProps): JSX.Element {
+export function CopyButton({ text, name, children }: CopyProps): JSX.Element {
   const [said, say] = useState("");
   const clicked = async (from: HTMLElement) => say((await copy(text(), from)) ? t("Copied") : t("Could not copy"));
-  return <Button onClick={(e) => void clicked(e.currentTarget)}>{said || children}</Button>;
+  return <Button aria-label={said || name} title={name} onBlur={() => say("")} onClick={(e) => void clicked(e.currentTarget)}>{said || children}</Button>;
 }
 
 // The clipboard API is unavailable without TLS, so this function falls back to copying a selection.

@@ -5,11 +5,15 @@ import { missingAccess } from "../../node/ask.ts";
 import { busy, stop } from "../../state/page.ts";
 import { histogram } from "../../state/histogram.ts";
 import { beginFrom } from "../../state/place.ts";
+import { reportSuffix } from "../../state/report_link.ts";
 import type { Phase, Results } from "../../state/results.ts";
+import { rangeAt, withFixedTimes } from "../../search/range.ts";
+import { toAddress } from "../../search/search.ts";
 import { shownTime } from "../../search/typed_time.ts";
 import { writtenUntil } from "../../state/sources.ts";
 import { standing } from "../../state/standing.ts";
 import { Button } from "../controls.tsx";
+import { CopyButton } from "../line/copy.tsx";
 import { PinButton, Tabs } from "../tabs/tabs.tsx";
 import { Download } from "./download.tsx";
 import { ViewMenu } from "./view_menu.tsx";
@@ -49,6 +53,7 @@ export function ListHead({ results }: { results: Results }): JSX.Element {
       <div class="choices">
         <ViewMenu />
         <Download results={results} />
+        <CopyButton key={results} name={t("Copy link to this search")} text={() => permanentLink(results)}>{t("Copy link")}</CopyButton>
         <PinButton />
         {standing.value && (
           <Button
@@ -61,6 +66,13 @@ export function ListHead({ results }: { results: Results }): JSX.Element {
       </div>
     </div>
   );
+}
+
+// Returns a link with an absolute time range, so that it still shows the same lines later.
+function permanentLink(results: Results): string {
+  const covered = results.covered();
+  const linked = withFixedTimes(results.search, covered?.to ? covered : rangeAt(results.search, Date.now())); // The node may not have reported a range.
+  return new URL(toAddress(linked) + reportSuffix(linked), location.href).href;
 }
 
 function count(results: Results): string {

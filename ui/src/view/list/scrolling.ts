@@ -1,6 +1,7 @@
 // Handles scroll events in the list of lines, and scrolls the list automatically when needed.
 
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
+import { savePosition } from "../../state/navigation.ts";
 import type { Reading } from "../../state/reading.ts";
 import type { Side, Start } from "../../state/results.ts";
 import { edgePx, type Rows } from "./rows.ts";
@@ -107,7 +108,7 @@ export function usePlace(rows: Rows, reading: Reading): () => void {
     const isWorthSaving = first && range && !rows.sort && !isAtNewest(rows);
     const place: Start | null = isWorthSaving ? { at: rows.at(first.index).ulid, offset: first.start - scrollTop, range } : null;
     clearTimeout(saving);
-    saving = setTimeout(() => location.search === address && history.replaceState(place, ""), savePlaceMs);
+    saving = setTimeout(() => location.search === address && savePosition(place), savePlaceMs);
   };
 }
 

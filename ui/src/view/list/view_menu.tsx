@@ -6,7 +6,7 @@ import { examined, showChanges } from "../../state/examined.ts";
 import { countOverTime } from "../../state/histogram.ts";
 import { change, results } from "../../state/page.ts";
 import { panel } from "../../state/panel.ts";
-import { choose, narrow, settings } from "../../state/settings.ts";
+import { choose, compact, settings } from "../../state/settings.ts";
 import { t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
 import { Menu } from "../dialogs/menu.tsx";
@@ -27,9 +27,9 @@ export function ViewMenu(): JSX.Element {
   const fields = toggle(t("Fields"), sideShown(), showSide, t("Topics, hosts and fields"));
   return (
     <>
-      {narrow.value && fields}
+      {compact.value && fields}
       <Menu name={t("View")} button={`${t("View")} ▾`}>
-        {!narrow.value && fields}
+        {!compact.value && fields}
         {toggle(t("Chart"), settings.value.bars, showBars, t("Histogram"))}
         {toggle(t("What changed?"), examined.value !== undefined, showChanges)}
         {search.view.tab === "lines" && [

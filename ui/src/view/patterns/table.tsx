@@ -26,6 +26,7 @@ interface PatternTableProps {
   byService?: boolean; // If true, patterns are grouped by service, in order of each service's first pattern.
   inside?: (of: Pattern) => ComponentChildren; // Renders the details of the expanded row.
   buttons?: (of: Pattern) => ComponentChildren;
+  link?: (pattern: Pattern, content: ComponentChildren) => ComponentChildren; // Wraps the pattern's text in a link.
 }
 
 // Rows have no Preact keys, so that when a pattern is excluded, the focus stays in place and lands on the next one.
@@ -74,7 +75,7 @@ function Service({ name, ...props }: PatternTableProps & { name: string }): JSX.
 }
 
 // `services` lists the service names to show in the row.
-function PatternRow({ of: p, services, showsGrowth, buttons, inside }: PatternTableProps & { of: Pattern; services: readonly string[] }): JSX.Element {
+function PatternRow({ of: p, services, showsGrowth, buttons, inside, link = (_, content) => content }: PatternTableProps & { of: Pattern; services: readonly string[] }): JSX.Element {
   const isOpen = opened.value === p.id;
   const toggle = () => (opened.value = isOpen ? "" : p.id);
   const clicked = (e: MouseEvent) => !(e.target as Element).closest("button") && getSelection()!.isCollapsed && toggle();
@@ -84,7 +85,7 @@ function PatternRow({ of: p, services, showsGrowth, buttons, inside }: PatternTa
         <td role="cell" class="amount">{number(p.lines)}</td>
         <td role="cell" class="trend"><Spark counts={p.counts} />{showsGrowth && <span>{growth(1, p.growth)}</span>}</td>
         <td role="cell" class="severity">{p.level}</td>
-        <td role="cell" class="shape" title={p.example}><Shape of={p} services={services} /></td>
+        <td role="cell" class="shape" title={p.example}>{link(p, <Shape of={p} services={services} />)}</td>
         <td role="cell" class="seen from">{briefly(p.first)}</td>
         <td role="cell" class="seen to">{briefly(p.last)}</td>
         {buttons && (

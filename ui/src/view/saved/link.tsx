@@ -16,8 +16,18 @@ const opens = (open: () => void) => (e: MouseEvent) => {
   open();
 };
 
-export function SearchLink({ search, children }: { search: Search; children: ComponentChildren }): JSX.Element {
-  return <a href={toAddress(search)} title={describe(search)} onClick={opens(() => go(search))}>{children}</a>;
+interface SearchLinkProps {
+  search: Search;
+  beforeOpening?: () => void;
+  children: ComponentChildren;
+}
+
+export function SearchLink({ search, beforeOpening, children }: SearchLinkProps): JSX.Element {
+  const open = () => {
+    beforeOpening?.();
+    go(search);
+  };
+  return <a href={toAddress(search)} title={describe(search)} onClick={opens(open)}>{children}</a>;
 }
 
 export function SavedLink({ to: { kind, name, document } }: { to: Saved }): JSX.Element {

@@ -2,8 +2,12 @@
 
 import type { JSX } from "preact";
 import { browserZone } from "../../search/clock.ts";
+import { panel } from "../../state/panel.ts";
+import { openAll } from "../../state/place.ts";
 import { choose, settings, themes, type Settings as Chosen } from "../../state/settings.ts";
+import { standing } from "../../state/standing.ts";
 import { languages, t, text } from "../../words/words.ts";
+import { Button } from "../controls.tsx";
 import { shortcuts } from "../keys.ts";
 import { Access } from "../login/access.tsx";
 import "./settings.css";
@@ -58,6 +62,11 @@ export function Settings(): JSX.Element {
         <input type="checkbox" checked={shortcutsOn} onChange={(e) => choose({ shortcuts: e.currentTarget.checked })} />
         {t("Single-key shortcuts")}
       </label>
+      <span>{t("Cluster")}</span>
+      <span class="elsewhere">
+        <Button onClick={() => (panel.value = "keep")}>{t("Retention and drop rules")}</Button>
+        {standing.value && <Button onClick={openAll}>{t("Alerts and outputs")}</Button>}
+      </span>
       <Access />
     </div>
   );

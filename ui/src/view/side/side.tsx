@@ -1,5 +1,5 @@
 // The sidebar lists services, levels and fields with their most frequent values, which the user can select or
-// exclude. In a narrow window, the sidebar is shown as a dialog.
+// exclude. On a phone, the sidebar is shown as a dialog.
 
 import { signal } from "@preact/signals";
 import type { JSX } from "preact";
@@ -10,7 +10,8 @@ import { asksForAll } from "../../search/search.ts";
 import { countFields, fields, hasOneValue, sampledFields, sampledLines, summarise } from "../../state/fields.ts";
 import { useLoaded } from "../../state/loaded.ts";
 import { results } from "../../state/page.ts";
-import { choose, narrow, settings } from "../../state/settings.ts";
+import { closePanel, panel } from "../../state/panel.ts";
+import { choose, compact, settings } from "../../state/settings.ts";
 import { number, t } from "../../words/words.ts";
 import { buttonsIn, leftRight, moveFocus, setTabStop, upDown } from "../arrows.ts";
 import { Button, TextInput } from "../controls.tsx";
@@ -24,23 +25,21 @@ const Found = later(async () => (await import("./found.tsx")).Found);
 const rowPx = 24.5; // The height of a field or a value in side.css.
 const framePx = 96; // The space for the text box, the last button and the padding.
 const previewMax = 5; // The number of rows of values in a field that opens automatically.
-const laidOver = signal(false);
 const listsAll = signal(false);
 
 export function sideShown(): boolean {
-  return narrow.value ? laidOver.value : settings.value.side;
+  return compact.value ? panel.value === "fields" : settings.value.side;
 }
 
 export function showSide(yes: boolean): void {
-  if (narrow.value) laidOver.value = yes;
+  if (compact.value) panel.value = yes ? "fields" : undefined;
   else choose({ side: yes });
 }
 
 export function Side(): JSX.Element | null {
-  if (!sideShown()) return null;
-  if (!narrow.value) return <FieldList />;
+  if (panel.value !== "fields") return sideShown() ? <FieldList /> : null;
   return (
-    <Dialog title={t("Fields")} onclose={() => showSide(false)}>
+    <Dialog title={t("Fields")}>
       <FieldList />
     </Dialog>
   );
@@ -50,7 +49,7 @@ function FieldList(): JSX.Element {
   const self = useRef<HTMLElement>(null);
   const of = results.value;
   useEffect(() => {
-    if (laidOver.value && of.phase.value === "searching") showSide(false); // The user picked a value.
+    if (panel.value === "fields" && of.phase.value === "searching") closePanel(); // The user picked a value.
     void summarise(of);
   }, [of]);
   const open = openFields.value;
@@ -87,9 +86,9 @@ function Groups({ all, rows }: { all: readonly Field[]; rows: number }): JSX.Ele
   const services = all.find((f) => f.name === serviceField || (f.name === "service" && choosesService.value));
   const servicesMax = Math.min(shownMax, 12 - levels); // This leaves space for other fields.
   const values = levels + Math.min(servicesMax, services?.values.length ?? 0);
-  const isShort = !listsAll.value && !narrow.value && asksForAll(results.value.search);
+  const isShort = !listsAll.value && !compact.value && asksForAll(results.value.search);
   const room = rows - values;
-  let spare = narrow.value ? 0 : room - all.length - 1;
+  let spare = compact.value ? 0 : room - all.length - 1;
   const previews = new Map<Field, number>(); // The number of rows for each field's values.
   for (const f of all.filter((one) => placeOf(one) >= alwaysOpen.length && one.values.length > 1)) {
     const frame = f.exact ? 0.25 : 1.25; // The padding, and the button that counts all lines.

@@ -2,7 +2,8 @@
 
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { place } from "../../state/place.ts";
+import { results } from "../../state/page.ts";
+import { beginFrom, place } from "../../state/place.ts";
 import { standing } from "../../state/standing.ts";
 import "../../words/panels_zh.ts"; // All panels share one bundle, so this import loads their translations too.
 import { t } from "../../words/words.ts";
@@ -31,8 +32,20 @@ export function StandingPanel(): JSX.Element {
         </Button>
       )}
       {here.at === "list" && <StandingList of={standing.value} />}
+      {here.at === "list" && <NewOutput isFirst={!standing.value.all.some((one) => one.kind === "transfer")} />}
       {here.at === "one" && <StandingDetails key={`${here.kind} ${here.name}`} {...here} />}
       {here.at === "form" && <StandingForm key={`${here.draft.name} ${here.draft.seen?.version}`} draft={here.draft} />}
     </div>
+  );
+}
+
+function NewOutput({ isFirst }: { isFirst: boolean }): JSX.Element {
+  const { search, range } = results.value;
+  return (
+    <>
+      {isFirst && <h3>{t("Managed outputs")}</h3>}
+      {isFirst && <p>{t("An output continuously sends the lines of a search to another system, such as Elasticsearch or Kafka.")}</p>}
+      <p><Button onClick={() => beginFrom("transfer", search, range.value)}>{t("New output")}</Button></p>
+    </>
   );
 }

@@ -4,7 +4,7 @@ import type { JSX } from "preact";
 import { tabs, type Tab } from "../../search/view.ts";
 import { results } from "../../state/page.ts";
 import { panel } from "../../state/panel.ts";
-import { narrow } from "../../state/settings.ts";
+import { compact } from "../../state/settings.ts";
 import { changeView } from "../../state/view.ts";
 import { t, text } from "../../words/words.ts";
 import { Choices } from "../choices.tsx";
@@ -30,7 +30,7 @@ const contents = {
 
 export function Tabs(): JSX.Element {
   const chosen = results.value.search.view.tab;
-  const title = (tab: Tab) => (tab === "differences" && narrow.value ? t("Differences") : t(tabNames[tab]));
+  const title = (tab: Tab) => (tab === "differences" && compact.value ? t("Differences") : t(tabNames[tab]));
   return (
     <div id="tabs">
       <Choices name={t("Show as")} all={tabs} chosen={chosen} choose={(tab) => changeView({ tab })} title={title} />
