@@ -7,12 +7,14 @@ import { withFixedTimes } from "../../search/range.ts";
 import { sortedLinesMax, sortOf } from "../../search/sort.ts";
 import { beginFrom } from "../../state/place.ts";
 import type { Results } from "../../state/results.ts";
+import { compact } from "../../state/settings.ts";
 import { standing } from "../../state/standing.ts";
 import { number, t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
 import { Menu } from "../dialogs/menu.tsx";
 
 const csvFields = ["time", "topic", "host"];
+const icon = <svg viewBox="0 0 16 16" aria-hidden="true"><path d="M8 2v8M4.5 7 8 10.5 11.5 7M2 14h12" /></svg>;
 
 export function Download({ results }: { results: Results }): JSX.Element | null {
   // Hide the menu if the search failed, because a node that is too old for the search would return every line.
@@ -30,7 +32,7 @@ export function Download({ results }: { results: Results }): JSX.Element | null 
   );
   const fields = [...new Set([...csvFields, ...results.search.columns, "line"])].join(",");
   return (
-    <Menu name={title} button={`${t("Download")} ▾`}>
+    <Menu name={title} button={compact.value ? icon : `${t("Download")} ▾`}>
       {sort && <h2>{title}</h2>}
       {link("raw", "log", t("Text: the original lines"))}
       {link("json", "jsonl", t("JSON lines: with time, topic and labels"))}
