@@ -4,7 +4,7 @@ export const standingZh: Record<string, string> = {
   "All alerts and outputs": "全部告警和输出",
   "Managed outputs": "托管输出",
   "New output": "新建输出",
-  "An output continuously sends the lines of a search to another system, such as Elasticsearch or Kafka.": "输出会把搜索到的日志持续发送到其他系统，例如 Elasticsearch 或 Kafka。",
+  "An output continuously sends the lines of a search to another system.": "输出会把搜索到的日志持续发送到其他系统。",
   "Alerts are not available on this node.": "此节点未提供告警和转发的信息。",
   "There are no alerts yet. To create one, run a search and click “Alert me”.":
     "还没有告警。请先搜索，然后点击“设置告警”。",

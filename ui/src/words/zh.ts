@@ -107,7 +107,7 @@ export const zh: Record<string, string> = {
   "Could not copy": "复制失败",
   "Copy line": "复制此行",
   "Copy link": "复制链接",
-  "Copy link to this search": "复制此搜索的链接",
+  "Copy link to this search": "复制链接（此搜索）",
   "1 character": "1 个字符",
   "{n} characters": "{n} 个字符",
   "Show from the start": "从头显示",

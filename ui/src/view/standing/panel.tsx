@@ -44,7 +44,7 @@ function NewOutput({ isFirst }: { isFirst: boolean }): JSX.Element {
   return (
     <>
       {isFirst && <h3>{t("Managed outputs")}</h3>}
-      {isFirst && <p>{t("An output continuously sends the lines of a search to another system, such as Elasticsearch or Kafka.")}</p>}
+      {isFirst && <p>{t("An output continuously sends the lines of a search to another system.")}</p>}
       <p><Button onClick={() => beginFrom("transfer", search, range.value)}>{t("New output")}</Button></p>
     </>
   );

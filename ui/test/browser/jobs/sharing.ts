@@ -37,7 +37,7 @@ export const share: Job = {
 
 const downloads = new WeakMap<Person, Download>();
 
-const menuOf = (p: Person) => p.page.locator("summary", { hasText: p.t("Download") });
+const menuOf = (p: Person) => p.page.getByLabel(p.t("Download all matching lines"));
 
 async function download(p: Person, kind: string): Promise<void> {
   const menu = menuOf(p);
