@@ -3,7 +3,7 @@
 #   lint    scripts/test --full: the linters and type checkers.
 #   full    scripts/test --full: the slower tests, which CI skips once it runs out of time.
 #   long    scripts/test --all only.
-#   real    scripts/test --only real, and --all: tests against programs that Debian does not have.
+#   real    scripts/test --only real, and --all: tests against real servers, senders and browsers.
 #
 # oklog_add_test(NAME [TIER tier] COMMAND words... [PROPERTIES name value...])
 function(oklog_add_test name)

@@ -60,7 +60,7 @@ if(OKLOG_RELEASE)
 
   # These files use a mock of the API, and are in the full tier. The others use real nodes.
   set(with_mock agents bar bars boards changes cluster drop explain following layout lines live login new_patterns_alert
-                panel rows search side standing tabs)
+                panel rows scrolling search side standing tabs waiting)
   file(GLOB files CONFIGURE_DEPENDS ${ui}/test/browser/*.test.ts)
   foreach(file ${files})
     get_filename_component(name ${file} NAME_WE)
@@ -72,6 +72,10 @@ if(OKLOG_RELEASE)
                    PROPERTIES PROCESSORS 2 COST 20 ENVIRONMENT OKLOG_BIN=$<TARGET_FILE:oklog>)
   endforeach()
   set_tests_properties(page.browser.jobs PROPERTIES COST 200 TIMEOUT 1500)
+  oklog_add_test(page.walk TIER long COMMAND node ${ui}/test/run.mjs walk
+                 PROPERTIES PROCESSORS 2 COST 600 TIMEOUT 3600 ENVIRONMENT OKLOG_BIN=$<TARGET_FILE:oklog>)
+  oklog_add_test(real.browsers TIER real COMMAND node ${ui}/test/run.mjs engines
+                 PROPERTIES RUN_SERIAL ON ENVIRONMENT OKLOG_BIN=$<TARGET_FILE:oklog>)
 endif()
 
 add_subdirectory(process)

@@ -27,6 +27,13 @@ const withoutPreloading: Plugin = {
   load: (id) => (id === "\0vite/preload-helper.js" ? "export const __vitePreload = (load) => load();" : null),
 };
 
+// uPlot passes navigator.language to Intl while it loads, which throws if the language is "C" or "en-US@posix". The web
+// UI formats numbers in the same way in every language.
+const fixedChartLocale: Plugin = {
+  name: "fixed-chart-locale",
+  transform: (code, id) => (id.endsWith("/uPlot.esm.js") ? code.replace("nav.language", '"en-US"') : null),
+};
+
 // Many small files compress worse than a few large ones. So what is not needed at once is in three: the bars, cards and
 // line details, the translations of the nodes' sentences, and everything that opens on request.
 function chunkOf(id: string, { getModuleInfo }: { getModuleInfo: Rollup.GetModuleInfo }): string {
@@ -39,7 +46,7 @@ function chunkOf(id: string, { getModuleInfo }: { getModuleInfo: Rollup.GetModul
 
 export default defineConfig({
   base: "./",
-  plugins: [withoutPreloading, precompress],
+  plugins: [withoutPreloading, fixedChartLocale, precompress],
   build: {
     target: "es2022",
     minify: "terser",

@@ -24,6 +24,10 @@ const types: Record<string, string> = {
   ".svg": "image/svg+xml",
 };
 
+// Real rows differ in height, so the list's estimates are often wrong. The mock makes some rows as tall as those with a
+// stack trace. It does this in the style sheet, so that tests can still compare the text of their lines.
+const mixedHeights = '.one[data-key$="4"] { padding-bottom: 22px; } .one[data-key$="9"] { padding-bottom: 40px; }';
+
 export type Answer = (
   p: URLSearchParams,
   res: ServerResponse,
@@ -214,7 +218,7 @@ export class Mock {
         "Content-Security-Policy": policy,
         "X-Content-Type-Options": "nosniff",
       });
-      res.end(bytes);
+      res.end(extname(name) === ".css" ? bytes.toString() + mixedHeights : bytes);
     } catch {
       res.writeHead(404).end();
     }

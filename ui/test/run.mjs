@@ -4,6 +4,8 @@
 //   npm --prefix ui run test:browser   the built page in a real Chromium: against test/mock.ts, and
 //                                      against a real node where OKLOG_BIN names the oklog program
 //   node ui/test/run.mjs speed         how fast it is there, with OKLOG_BIN; scripts/bench page
+//   node ui/test/run.mjs walk          a random walk in Chromium, with OKLOG_BIN, WALK_SEED and WALK_STEPS
+//   node ui/test/run.mjs engines       the main journeys in Firefox and WebKit, with OKLOG_BIN
 //
 // A word behind the first two picks the files whose name holds it (several whole names: with commas), a second
 // one the tests by their titles:
@@ -28,12 +30,12 @@ const out = join(here, "..", "node_modules", `.${kind}-tests`);
 
 // The whole browser builds a window for each test, which costs more than the page in it.
 const shell = "/usr/bin/chromium-headless-shell";
-if (kind === "browser" && !process.env.CHROMIUM) {
+if (["browser", "walk"].includes(kind) && !process.env.CHROMIUM) {
   if (existsSync(shell)) process.env.CHROMIUM = shell;
   else console.log("These tests are faster after: apt-get install chromium-headless-shell");
 }
 
-if (kind !== "unit") {
+if (kind !== "unit" && kind !== "engines") {
   const chromium = process.env.CHROMIUM ?? "/usr/bin/chromium";
   if (!existsSync(chromium))
     stop(`No browser at ${chromium}. Install it: apt-get install chromium`);
@@ -45,7 +47,7 @@ const given = process.env.OKLOG_MOCK_SEED;
 const seed = seedOf(join(here, ".."), given);
 if (!seed) stop(`OKLOG_MOCK_SEED must be a whole number of at most 10 digits, not "${given}"`);
 process.env.OKLOG_MOCK_SEED = seed;
-if (kind !== "speed") console.log(`The mock delays its answers by OKLOG_MOCK_SEED=${seed}`);
+if (kind === "unit" || kind === "browser") console.log(`The mock delays its answers by OKLOG_MOCK_SEED=${seed}`);
 
 const words = (process.argv[3] ?? "").split(",");
 const sources = readdirSync(join(here, kind)).filter(
@@ -64,6 +66,7 @@ await build({
   sourcemap: "inline",
   logLevel: "warning",
 });
+const timeout = kind === "walk" ? undefined : 900_000; // A walk limits the time of each step instead.
 const ran = spawnSync(
   process.execPath,
   [
@@ -73,7 +76,7 @@ const ran = spawnSync(
     ...(process.argv[4] ? [`--test-name-pattern=${process.argv[4]}`] : []),
     ...sources.map((f) => join(out, f.replace(/\.ts$/, ".mjs"))),
   ],
-  { stdio: "inherit", timeout: 900_000, env: { ...process.env, OKLOG_UI: join(here, "..") } },
+  { stdio: "inherit", timeout, env: { ...process.env, OKLOG_UI: join(here, "..") } },
 );
 if (ran.status !== 0 && kind === "browser") console.log(`For the same delays: OKLOG_MOCK_SEED=${seed}`);
 process.exit(ran.status ?? 1);

@@ -29,6 +29,7 @@ export interface Coverage {
   state: string; // full, degraded, partial; empty where the node did not say
   missing: string[];
   unreachable?: string[]; // The entries of `missing` about ingesters that may still be receiving lines.
+  late?: string[]; // The entries of `missing` about lines that arrived too late for a live stream.
   givenUp?: string[]; // by hand: what only these held is not here
   recoverable?: boolean; // True if some of `givenUp` describes lines that still exist, such as an archive that was not adopted.
   dropRules?: string[]; // that bear on its range and topics, as sentences
@@ -91,8 +92,10 @@ function lineOf(j: unknown): unknown {
 export function readCoverage(j: unknown): Coverage {
   const [all, since, sources] = [list(j, "given_up").map(asText), time(j, "since"), sourcesOf(part(j, "sources"))];
   const coverage: Coverage = { state: text(j, "coverage"), missing: list(j, "missing").map(asText) };
-  const unreachable = coverage.missing.filter((_, index) => text(list(j, "missing_details")[index], "kind") === "ingester_unreachable");
-  if (unreachable.length > 0) coverage.unreachable = unreachable;
+  for (const [key, kind] of [["unreachable", "ingester_unreachable"], ["late", "late_lines"]] as const) {
+    const sentences = coverage.missing.filter((_, index) => text(list(j, "missing_details")[index], "kind") === kind);
+    if (sentences.length > 0) coverage[key] = sentences;
+  }
   const details = list(j, "given_up_details");
   const dropRules = all.filter((_, index) => text(details[index], "kind") === "drop_rule");
   const givenUp = all.filter((sentence) => !dropRules.includes(sentence));

@@ -26,5 +26,5 @@ export function useCounted<T>(of: Results, counter: Counter<T> | undefined, deps
   const loaded = useLoaded(load, [of, counter === undefined, ...deps]);
   if (loaded?.of === of && of.range.value) return loaded.counted;
   // If the search failed or was stopped before its range was known, the search itself reports the reason.
-  return { state: ["failed", "stopped"].includes(of.phase.value) ? "refused" : "counting" };
+  return { state: of.isAborted ? "refused" : "counting" };
 }

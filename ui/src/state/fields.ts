@@ -133,7 +133,7 @@ function uncounted({ name, values }: Field): Field {
 export async function countFields(of: Results, names: readonly string[], stale: AbortSignal): Promise<void> {
   const own = names.filter((name) => !isCountedByBars(of, name));
   const due = own.map(markWaiting);
-  await until(() => summarised.value === of && of.phase.value !== "searching", stale);
+  await until(() => of.isAborted || (summarised.value === of && of.phase.value !== "searching"), stale);
   const isKnown = (name: string) => (sampledLines.value === 0 && isSampled(of, name)) || counted.value.get(name)?.soFar === false;
   const countAll = async (range: Range) => {
     const isFirst = range === of.range.value;
@@ -142,7 +142,7 @@ export async function countFields(of: Results, names: readonly string[], stale: 
       due[i]!();
     }
   };
-  if (!["stopped", "failed"].includes(of.phase.value)) await keepCounting(of, stale, countAll);
+  if (!of.isAborted) await keepCounting(of, stale, countAll);
   for (const done of due) done();
 }
 

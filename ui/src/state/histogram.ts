@@ -43,5 +43,5 @@ async function count(of: Results, range: Range, over: AbortSignal): Promise<void
     if (!over.aborted && read && (first || read.total !== undefined)) shown.value = read;
   });
   // If there is no histogram at all, the search itself reports the error.
-  if (!over.aborted) unfinished.value = end === "broken" && shown.value !== undefined;
+  if (!over.aborted) unfinished.value = shown.value !== undefined && (end === "broken" || shown.value.total === undefined);
 }

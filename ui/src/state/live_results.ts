@@ -7,7 +7,7 @@ import { withLevel, type Coverage, type LogRecord } from "../node/record.ts";
 import { ask } from "../search/ask.ts";
 import { Follower, Live, type View } from "./follow.ts";
 import { liveLimits, readLimits } from "./lines.ts";
-import { sayInterrupted, sayLate } from "./notices.ts";
+import { sayInterrupted, sayLate, sayLinesLeftOut } from "./notices.ts";
 import { Results, type Side } from "./results.ts";
 import { saySources } from "./sources.ts";
 
@@ -19,6 +19,7 @@ export class LiveResults extends Results implements View {
   private readonly over = new AbortController();
   private leave = () => {};
   private latest: Coverage | undefined; // The coverage that the node reported last.
+  private hasLeftOutLines = false;
 
   protected override async open(): Promise<Outcome> {
     const o = await super.open();
@@ -50,10 +51,17 @@ export class LiveResults extends Results implements View {
 
   protected override async page(side: Side, rows: number): Promise<Outcome> {
     const asked = Date.now();
+    const startsAtNewest = side === "older" && !this.edge(side);
     const o = await super.page(side, rows);
     this.live.saw(this.lines.all.slice(-1));
-    if (o.kind === "done" && this.ends.newer.value === "end") this.live.hear(asked);
+    if (o.kind === "done" && (startsAtNewest || this.ends.newer.value === "end")) this.live.hear(asked);
     return o;
+  }
+
+  // A jump replaces the loaded lines, so the stream is disconnected until the newest lines are loaded again.
+  override jump(to: Side): Promise<void> {
+    if (this.ends[to].value !== "end") this.leave();
+    return super.jump(to);
   }
 
   begin(head: Head): void {
@@ -62,7 +70,15 @@ export class LiveResults extends Results implements View {
     this.phase.value = "live";
     this.heard();
   }
+  // Late lines get a notice of their own, because they are stored and can be read. It stays until the next search.
   override coverage(c: Coverage): void {
+    const { late } = c;
+    if (late) {
+      if (!this.closed && !this.hasLeftOutLines) sayLinesLeftOut();
+      this.hasLeftOutLines = true;
+      const missing = c.missing.filter((sentence) => !late.includes(sentence));
+      c = { ...c, missing, state: missing.length > 0 ? c.state : "full" };
+    }
     this.latest = c;
     super.coverage(c);
   }
@@ -102,7 +118,9 @@ export class LiveResults extends Results implements View {
     this.phase.value = "connecting";
     sayInterrupted();
   }
+  // A view that shows older lines is paused. It has finished searching, and connects when the user continues.
   untilNewest(stopped: AbortSignal): Promise<void> {
+    if (this.ends.newer.value !== "end") this.phase.value = "live";
     return until(() => this.ends.newer.value === "end", stopped);
   }
 

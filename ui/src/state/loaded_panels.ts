@@ -16,6 +16,7 @@ import { ask } from "../search/ask.ts";
 import type { Range } from "../search/range.ts";
 import type { Search } from "../search/search.ts";
 import { judge, judgeCalculated, spansFor, type Judged, type Rule } from "../standing/rule.ts";
+import { t } from "../words/words.ts";
 import { changes } from "./changes.ts";
 import { useLoaded } from "./loaded.ts";
 
@@ -76,6 +77,7 @@ export function useJudged(question: string, rule: Rule, by: string, shown: Range
       if (calculated) judged = judgeCalculated(calculated, rule, spans.judged);
       if (judged) show({ judged, done: false });
     }, (response, body) => (refusal = readRefusal(response, body)));
+    if (end !== "whole" || !judged) refusal ??= { text: t("The response was cut off.") };
     return { judged, refusal, done: end === "whole" };
   };
   const last: Judging | undefined = useLoaded(load, [question, JSON.stringify(rule), by, shown.from, shown.to]);

@@ -126,6 +126,11 @@ export function sayInterrupted(): void {
   showNotice({ about: "outcome", level: "warning", text });
 }
 
+export function sayLinesLeftOut(): void {
+  const text = t("Live has left out lines that arrived more than ten minutes late. Click Live again to load any that match.");
+  showNotice({ about: "left-out", level: "warning", text });
+}
+
 export function sayOutcome(o: Outcome): void {
   hideNotice("late");
   const text = wordsFor(o);

@@ -1,4 +1,4 @@
-// Tracks which line is open and which line has the keyboard cursor.
+// Tracks which line is open, which line has the keyboard cursor, and where the list has been asked to scroll.
 
 import { signal } from "@preact/signals";
 import { fieldIs, type Condition } from "../search/condition.ts";
@@ -11,10 +11,14 @@ import { sourceConditions, SourceResults } from "./source_results.ts";
 const dayMs = 86_400_000;
 const aroundRows = { first: 20, next: 10 }; // Load ten lines on each side.
 
+// Asks the list to show one of its ends, or to show a line `top` pixels below its top edge (by default, in the centre).
+export type ScrollRequest = { side: Side; line?: undefined } | { side?: undefined; line: Line; top?: number };
+
 export class Reading {
   readonly opened = signal<Line | undefined>(undefined); // The line whose details are shown. It may be a surrounding line.
   readonly around = signal<ReadonlyMap<number, Around>>(new Map());
   readonly active = signal<number | undefined>(undefined);
+  readonly request = signal<ScrollRequest | undefined>(undefined); // The list clears the request once it is fulfilled.
 
   // Finds a loaded line among the matches and their surrounding lines.
   find(key: number, matches: Results): Line | undefined {
@@ -29,6 +33,7 @@ export class Reading {
     next.delete(line.key);
     if (what !== "nothing") next.set(line.key, new Around(line, what));
     this.around.value = next;
+    if (what !== "nothing") this.request.value = { line };
     if (this.opened.value && this.active.value === line.key) this.opened.value = line;
   }
 }

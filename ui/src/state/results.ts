@@ -76,6 +76,10 @@ export class Results {
   get matches(): number | undefined {
     return undefined;
   }
+  // Returns true if the search has failed or was stopped, in which case its time range may never be known.
+  get isAborted(): boolean {
+    return this.phase.value === "failed" || this.phase.value === "stopped";
+  }
   // Columns do not affect which lines match, so the loaded lines are kept.
   setColumns(columns: readonly string[]): void {
     this.shown.value = { ...this.search, columns };
@@ -113,7 +117,7 @@ export class Results {
   async jump(to: Side): Promise<void> {
     if (this.ends[to].value === "end") return;
     const from: Side = to === "older" ? "newer" : "older";
-    this.stop();
+    this.abortLoads();
     this.at = "";
     this.lines.clear();
     this.ends[to].value = "loading";
@@ -139,6 +143,9 @@ export class Results {
 
   // Stops loading at the user's request. The loaded lines remain, and the user can request more.
   stop(): void {
+    this.abortLoads();
+  }
+  private abortLoads(): void {
     this.loads.older?.abort();
     this.loads.newer?.abort();
   }
@@ -186,6 +193,7 @@ export class Results {
   // Returns the time range of the next page. It includes the last loaded line, because two lines may share a ULID.
   private bounds(side: Side): Record<string, string> {
     const times = fixed(this.search, this.range.value);
+    if (this.search.live) delete times.to; // A live view always reaches the present.
     const at = this.edge(side);
     if (side === "older") return { order: "desc", ...times, ...(at && { to: at }) };
     return { order: "asc", ...times, ...(at && { from: at }) };

@@ -1,6 +1,5 @@
 // Wraps TanStack's virtualizer for Preact, so that only the visible rows are rendered.
 
-import { options } from "preact";
 import { useLayoutEffect, useReducer, useState } from "preact/hooks";
 import {
   elementScroll,
@@ -24,17 +23,13 @@ export function useVirtual<Row extends Element>(given: Given<Row>): Virtual<Row>
     observeElementRect,
     observeElementOffset,
     scrollToFn: elementScroll,
-    onChange: (_, inThisFrame) => (inThisFrame ? atOnce(() => redraw(0)) : redraw(0)),
+    // Preact renders in a microtask, which still precedes the paint. It must not render synchronously, because the
+    // virtualizer also calls this function from a row's ref, while Preact is in the middle of a render.
+    onChange: () => redraw(0),
   };
   const [virtual] = useState(() => new Virtualizer(all));
   virtual.setOptions(all);
   useLayoutEffect(() => virtual._didMount(), []);
   useLayoutEffect(() => virtual._willUpdate());
   return virtual;
-}
-
-function atOnce(act: () => void): void {
-  options.debounceRendering = (draw) => draw();
-  act();
-  delete options.debounceRendering;
 }

@@ -153,6 +153,7 @@ export const zh: Record<string, string> = {
   "The node did not report whether this result is complete.": "节点没有说明此结果是否完整。",
   "The node has not responded yet. If Live is on in several windows, close one, because browsers allow only six connections to a server.":
     "节点尚未响应。如果有多个窗口正在实时显示，请关闭一个：浏览器对同一服务器最多只建立六个连接。",
+  "Live has left out lines that arrived more than ten minutes late. Click Live again to load any that match.": "实时视图略过了迟到十分钟以上的日志。再次点击“实时”可加载其中匹配的日志。",
   "Lost the connection to the node. Reconnecting …": "与节点的连接已断开，正在重新连接…",
   "Cannot connect to the node. Check that it is running.": "无法连接到节点。请确认它正在运行。",
   "{reason} Lines may be missing, so search again.": "{reason}可能缺少日志，请重新搜索。",

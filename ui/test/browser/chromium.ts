@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core";
 import { reportLostFocus } from "./focus.ts";
+import { reportOverlaps } from "./overlaps.ts";
 
 export const flags = [
   "--no-sandbox",
@@ -38,6 +39,7 @@ export class Watched {
       if (url.host !== host && url.protocol !== "data:" && url.protocol !== "blob:")
         this.foreign.push(r.url());
     });
+    reportOverlaps(page);
     page.on("console", (m) => {
       // The page finds out whether and how to sign in from these routes, so an error status is an ordinary response.
       if (/\/-\/(login|signin\/settings)$/.test(m.location().url) && /status of 40[14]/.test(m.text())) return;

@@ -50,7 +50,7 @@ export function Earlier({ compare, h, shadow, pointed }: EarlierProps): JSX.Elem
       <i />
       {t(names[compare])}
       {": "}
-      {counts ? <Figures h={h} counts={counts} of={pointed ?? whole(h)} fair={!problem} /> : !problem && t("counting …")}
+      {counts ? <Figures h={h} counts={counts} of={pointed ?? whole(h)} fair={!problem} /> : shadow.state === "counting" && t("counting …")}
       {problem && <span class="shortcoming"> {problem}</span>}
     </p>
   );

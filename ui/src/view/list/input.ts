@@ -61,6 +61,7 @@ export function move(key: string, rows: Rows, reading: Reading): boolean {
   const firstInSight = virtual.getVirtualItemForOffset(list.scrollTop + rows.above + size.row - 1)?.index ?? 0;
   const next = step(steps, key, here < 0 ? firstInSight - 1 : here, rows.lines.length);
   if (next === undefined) return false;
+  reading.request.value = undefined;
   results.follow(false);
   const opened = reading.opened.value;
   const around = opened && reading.around.value.get(reading.active.value!);
@@ -83,8 +84,6 @@ export function toggleAround(rows: Rows, reading: Reading): void {
   rows.results.follow(false);
   reading.look(line, reading.around.value.has(line.key) ? "nothing" : "source");
   if (narrow.value) reading.opened.value = undefined; // On a phone, the panel would cover the surrounding lines.
-  // The user may have scrolled away from the line while its panel was open.
-  if (!document.getElementById(`r${line.key}`)) rows.virtual.scrollToIndex(rows.find((l) => l === line), { align: "center" });
 }
 
 function toggle(line: Line, { results }: Rows, reading: Reading): void {

@@ -15,7 +15,7 @@ import { cancelOpening, clicked, pressed } from "./input.ts";
 import { tracksOf, useLook } from "./look.ts";
 import { Row } from "./row.tsx";
 import { useRows } from "./rows.ts";
-import { useFollowing, useJump, useLoadingNearEnds, usePlace, useSpareHeight } from "./scrolling.ts";
+import { useFollowing, useLoadingNearEnds, usePlace, useScrollRequest, useSpareHeight } from "./scrolling.ts";
 import { copyInstead, originalLines } from "./selection.ts";
 import { SelectionMenu } from "./selection_menu.tsx";
 import "../line/line.css";
@@ -32,8 +32,9 @@ export function List({ results }: { results: Results }): JSX.Element {
   const updateFollowing = useFollowing(rows, reading);
   const spare = useSpareHeight(rows);
   const savePlace = usePlace(rows, reading);
-  const jump = useJump(rows); // This must come after useFollowing, so that a jump overrides automatic scrolling.
-  useLoadingNearEnds(rows); // This must come after usePlace so that it uses the restored scroll position.
+  const jump = useScrollRequest(rows, reading); // This must come after useFollowing, so that a request overrides automatic scrolling.
+  useLoadingNearEnds(rows, reading);
+  const cancelRequest = () => (reading.request.value = undefined); // The user has taken over.
   const scrolled = () => {
     if (!box.current) return; // The last scroll event may arrive after the list has been removed.
     savePlace();
@@ -61,6 +62,8 @@ export function List({ results }: { results: Results }): JSX.Element {
         style={{ "--columns": tracksOf(look), "--above": `${rows.above}px` }}
         tabindex={0}
         onScroll={scrolled}
+        onWheel={cancelRequest}
+        onPointerDown={cancelRequest}
         onMouseDown={cancelOpening}
         onClick={(e) => clicked(e, rows, reading)}
         onCopy={(e) => copyInstead(e, original())}

@@ -1,7 +1,6 @@
 // Shows the lines before or after a line inline, from the same source or all sources. The user can load more.
 
 import type { ComponentChildren, JSX } from "preact";
-import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import type { Scope } from "../../search/search.ts";
 import { knownValue } from "../../state/line_values.ts";
 import type { Line } from "../../state/lines.ts";
@@ -11,6 +10,7 @@ import { t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
 import { Cells, useMarks } from "./cells.tsx";
 import type { Look } from "./look.ts";
+import { keepInPlace } from "./scrolling.ts";
 
 interface NearProps {
   side: Side;
@@ -23,12 +23,9 @@ export function Near({ side, around, look, reading }: NearProps): JSX.Element {
   const { results } = around;
   void results.version.value;
   const lines = around.on(side);
-  const self = useRef<HTMLDivElement>(null);
-  useStill(self, side === "older");
-  useCentred(self, results.phase.value === "done" && side === "older");
-  const more = <Buttons><More side={side} around={around} none={lines.length === 0} /></Buttons>;
+  const more = <Buttons><More side={side} around={around} reading={reading} none={lines.length === 0} /></Buttons>;
   return (
-    <div class="near" ref={self}>
+    <div class="near">
       {side === "older" ? more : <Buttons><Which around={around} reading={reading} /></Buttons>}
       {lines.map((l) => <Neighbour key={l.key} line={l} look={look} opened={reading.opened.value === l} />)}
       {side === "newer" && more}
@@ -67,42 +64,17 @@ function Which({ around, reading }: Pick<NearProps, "around" | "reading">): JSX.
   );
 }
 
-function More({ side, around, none }: { side: Side; around: Around; none: boolean }): JSX.Element {
+function More({ side, around, reading, none }: Omit<NearProps, "look"> & { none: boolean }): JSX.Element {
   const { results } = around;
   const end = results.ends[side].value;
-  if (end === "loading") return <span>{t("loading …")}</span>;
+  if (end === "loading" && results.phase.value === "searching") return <span>{t("loading …")}</span>;
   if (end === "end") {
     if (!none) return <span />;
     return <span>{side === "older" ? t("no lines in the previous 24 hours") : t("no later lines yet")}</span>;
   }
-  return (
-    <Button onClick={() => results.more(side)}>{side === "older" ? t("10 more before") : t("10 more after")}</Button>
-  );
-}
-
-// Centres the line once its surrounding lines have loaded, so that both sides are visible.
-function useCentred(self: { current: HTMLElement | null }, loaded: boolean): void {
-  useEffect(() => {
-    if (!loaded) return;
-    const frame = requestAnimationFrame(() => {
-      const list = self.current!.closest("#list")!;
-      const { top, height } = list.getBoundingClientRect();
-      const line = self.current!.nextElementSibling!.getBoundingClientRect();
-      list.scrollBy(0, line.top - top - Math.max(0, height - line.height) / 2);
-    });
-    return () => cancelAnimationFrame(frame);
-  }, [loaded]);
-}
-
-// Keeps the line in place when lines are inserted above it.
-function useStill(self: { current: HTMLElement | null }, above: boolean): void {
-  const height = useRef(0);
-  useLayoutEffect(() => {
-    const now = self.current!.offsetHeight;
-    const grown = now - height.current;
-    height.current = now;
-    if (!above || grown === 0) return;
-    const list = self.current!.closest("#list");
-    requestAnimationFrame(() => list?.scrollBy(0, grown));
-  });
+  const load = () => {
+    keepInPlace(around.line, reading);
+    results.more(side);
+  };
+  return <Button onClick={load}>{end === "loading" ? t("loading …") : side === "older" ? t("10 more before") : t("10 more after")}</Button>;
 }

@@ -1,7 +1,9 @@
-// Handles scroll events in the list of lines, and scrolls the list automatically when needed.
+// Handles scroll events in the list of lines, and scrolls the list automatically when needed. Rows never
+// scroll the list, because they are mounted again whenever they come near the screen. They use Reading.request instead.
 
-import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { savePosition } from "../../state/navigation.ts";
+import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import type { Line } from "../../state/lines.ts";
 import type { Reading } from "../../state/reading.ts";
 import type { Side, Start } from "../../state/results.ts";
 import { edgePx, type Rows } from "./rows.ts";
@@ -10,13 +12,14 @@ const nearRows = 40;
 const spareRowsMax = 3;
 const layoutShiftPx = 50; // This allows for two rows of controls above the list.
 const inputEvents = ["wheel", "pointerdown", "keydown"];
+const settledFrames = 2; // Rows are measured in the frame after they are rendered, which may move a line again.
 const savePlaceMs = 200; // Browsers limit how often the history can be updated.
 
-export function useLoadingNearEnds({ results, lines, sort, newest, top, bottom, box, size, virtual }: Rows): void {
+export function useLoadingNearEnds({ results, lines, sort, newest, top, bottom, box, size, virtual }: Rows, reading: Reading): void {
   const inSight = virtual.range;
   const searching = results.phase.value === "searching"; // Read now, because the effect may run after the search ends.
   useEffect(() => {
-    if (lines.length === 0 || sort || !inSight || searching) return;
+    if (lines.length === 0 || sort || !inSight || searching || reading.request.peek()?.line) return;
     // The virtualizer only sees a scroll in the next frame. Adding lines above before then would shift the view.
     if (Math.abs(box.current!.scrollTop - virtual.scrollOffset!) > size.row) return;
     // If the list is following new lines, it will have scrolled to the end by the next frame.
@@ -59,7 +62,8 @@ export function useFollowing(rows: Rows, reading: Reading): () => void {
     const away = newest ? up < 0 : up > 0 && clientHeight <= last.current.clientHeight;
     last.current = { scrollTop, clientHeight };
     // The event from an automatic scroll may arrive after the user has paused, and must not resume following.
-    const stays = results.paused || rows.sort || rows.selected || reading.opened.value || reading.around.value.size > 0;
+    // A pending request may have emptied the list, which then seems to be at its end.
+    const stays = results.paused || reading.request.value || rows.sort || rows.selected || reading.opened.value || reading.around.value.size > 0;
     // While results load, the list can grow and shrink again within a frame. No resize is reported then, and the
     // virtualizer mistakes the browser's correction for a scroll by the user.
     if (results.following.value && !newest && !stays && untouched.current && up < layoutShiftPx) virtual.scrollToEnd();
@@ -91,17 +95,17 @@ let saving: ReturnType<typeof setTimeout> | undefined;
 // event to save the position in the browser history, so that the Back button restores it.
 export function usePlace(rows: Rows, reading: Reading): () => void {
   const { results, box, virtual } = rows;
-  useEffect(() => {
+  const searching = results.phase.value === "searching";
+  useLayoutEffect(() => {
     const { at: ulid = results.search.line, offset } = results.start;
-    const row = rows.find((l) => l.ulid === ulid);
-    if (results.phase.value === "searching" || row < 0) return;
+    const line = !searching && rows.lines.find((l) => l.ulid === ulid);
+    if (!line) return;
     if (ulid === results.search.line) {
-      reading.active.value = rows.at(row).key;
-      if (results.search.around) reading.look(rows.at(row), results.search.around);
+      reading.active.value = line.key;
+      if (results.search.around) reading.look(line, results.search.around);
     }
-    if (offset === undefined) virtual.scrollToIndex(row, { align: "center" });
-    else virtual.scrollToOffset((virtual.getOffsetForIndex(row, "start")?.[0] ?? 0) - offset);
-  }, [results.phase.value]);
+    reading.request.value = { line, top: offset };
+  }, [searching]);
   return () => {
     const { scrollTop } = box.current!;
     const [first, range, address] = [virtual.getVirtualItemForOffset(scrollTop), results.range.value, location.search];
@@ -112,21 +116,60 @@ export function usePlace(rows: Rows, reading: Reading): () => void {
   };
 }
 
-// Returns a function that jumps to the oldest or newest matching line, loading that line first if necessary.
-export function useJump({ results, version, lines, sort, top, virtual }: Rows): (side: Side) => void {
-  const goal = useRef<Side | undefined>(undefined);
-  const scrollTo = (side: Side) => (side === top ? virtual.scrollToOffset(0) : virtual.scrollToEnd());
-  useLayoutEffect(() => {
-    if (!goal.current || results.ends[goal.current].value !== "end") return;
-    scrollTo(goal.current);
-    goal.current = undefined;
-  }, [version]);
-  const jump = (side: Side) => {
-    if (sort) return scrollTo(side);
+const elementOf = (line: Line) => document.getElementById(`r${line.key}`);
+const topOf = (row: Element) => row.getBoundingClientRect().top - row.closest("#list")!.getBoundingClientRect().top;
+
+// Asks the list to keep a rendered line where it is while surrounding lines are inserted above it.
+export function keepInPlace(line: Line, reading: Reading): void {
+  reading.request.value = { line, top: topOf(elementOf(line)!) };
+}
+
+// Scrolls towards the position that was requested for a line. Returns true if there is nothing left to do.
+function approach({ box, virtual, find }: Rows, line: Line, top: number | undefined): boolean {
+  const [list, element] = [box.current!, elementOf(line)];
+  if (!element) {
+    const row = find((l) => l === line);
+    if (row >= 0) virtual.scrollToIndex(row, { align: "center" });
+    return row < 0;
+  }
+  const before = list.scrollTop;
+  virtual.scrollToOffset(before + topOf(element) - (top ?? Math.max(0, list.clientHeight - element.offsetHeight) / 2));
+  return Math.abs(list.scrollTop - before) < 1;
+}
+
+// Fulfils the pending request, and then clears it. A line is held in its position until its surrounding lines have
+// loaded. Returns a function that jumps to the oldest or newest matching line, loading that line first if necessary.
+export function useScrollRequest(rows: Rows, reading: Reading): (side: Side) => void {
+  const { results, lines, sort, top, virtual } = rows;
+  const request = reading.request.value;
+  const scrollTo = (side: Side) => {
+    reading.request.value = undefined;
     results.follow(side === "newer");
-    // Lines are drawn in the frame after they arrive, so the jump may have to wait for lines that are already loaded.
-    if (results.ends[side].value === "end" && lines === results.lines.all) return scrollTo(side);
-    goal.current = side;
+    if (side === top) virtual.scrollToOffset(0);
+    else virtual.scrollToEnd();
+  };
+  // Lines are drawn in the frame after they arrive, so a jump may have to wait for lines that are already loaded.
+  const isDrawn = (side: Side) => results.ends[side].value === "end" && lines === results.lines.all;
+  const calm = useMemo(() => ({ frames: 0 }), [request]);
+  useLayoutEffect(() => {
+    if (request?.side && isDrawn(request.side)) scrollTo(request.side);
+    if (!request?.line) return;
+    const around = reading.around.value.get(request.line.key)?.results;
+    const check = (frames: number) => {
+      if (reading.request.peek() !== request) return;
+      const isLoading = around?.phase.value === "searching" || around?.ends.older.value === "loading";
+      calm.frames = approach(rows, request.line, request.top) && !isLoading ? calm.frames + frames : 0;
+      if (calm.frames > settledFrames) reading.request.value = undefined;
+      else frame = requestAnimationFrame(() => check(1));
+    };
+    let frame = 0;
+    check(0);
+    return () => cancelAnimationFrame(frame);
+  });
+  const jump = (side: Side) => {
+    if (sort || isDrawn(side)) return scrollTo(side);
+    results.follow(side === "newer");
+    reading.request.value = { side };
     void results.jump(side);
   };
   useChange(() => jump("newer"), [results.resumed.value]);

@@ -6,7 +6,7 @@ import type { Histogram } from "../../node/histogram.ts";
 import { needsCondition, needsField, needsNumbers } from "../../search/statistic.ts";
 import { allStatistics, errorCondition, type Statistic, type View } from "../../search/view.ts";
 import { useCounted, type Counter } from "../../state/counted.ts";
-import { fields, groupableFields, summarise } from "../../state/fields.ts";
+import { groupableFields, summarise, summarised } from "../../state/fields.ts";
 import { countNumbers, curvesMax, type Numbers } from "../../state/numbers.ts";
 import { groupingFields, numericFields } from "../../state/numeric_fields.ts";
 import { change, results } from "../../state/page.ts";
@@ -50,8 +50,8 @@ export function NumbersTab(): JSX.Element {
 }
 
 function NoField(): JSX.Element {
-  const { phase, lines } = results.value;
-  const waits = phase.value === "searching" || (lines.all.length > 0 && fields.value.length === 0);
+  const { phase, range } = results.value;
+  const waits = phase.value === "searching" || (range.value && summarised.value !== results.value);
   return <p role="status">{waits ? t("loading …") : t("None of the newest lines has a numeric field, such as a duration or a size.")}</p>;
 }
 
