@@ -11,7 +11,7 @@ const isAtRest = (w: Watched) => w.text("main", /^(?!.*(searching|counting|loadi
 
 test("waiting: the sidebar and the comparison stop counting after a search has failed", async () => {
   mock.holds(...numbered(3));
-  mock.fields = (_p, res) => json(res, { fields: [{ name: "user", lines: 1, values: [{ value: "u1", lines: 1 }] }], sample: { lines: 1000, of: 1000 } });
+  mock.fields = (_p, res) => json(res, { fields: [{ name: "user", lines: 1000, values: [{ value: "u1", lines: 170 }] }], sample: { lines: 1000, of: 1000 } });
   const w = await Watched.open(browser, `${home}?q=&compare=1d`);
   await w.text("#side", /user/);
   mock.query = (_p, res) => void res.writeHead(400).end("cannot read the time");

@@ -120,7 +120,8 @@ async function startWebKit(processes: Processes): Promise<Send> {
   await processes.start("WebKitWebDriver", ["--host=127.0.0.1", `--port=${port}`], { DISPLAY: `:${display}`, WEBKIT_DISABLE_COMPOSITING_MODE: "1" });
   const request = async (method: string, path: string, parameters?: object) => {
     const body = method === "POST" ? JSON.stringify(parameters) : undefined;
-    const response = await fetch(`http://127.0.0.1:${port}${path}`, { method, body, signal: AbortSignal.timeout(patienceMs) });
+    const response = await fetch(`http://127.0.0.1:${port}${path}`, { method, body, signal: AbortSignal.timeout(patienceMs) })
+      .catch((error: unknown) => assert.fail(`WebKitWebDriver did not respond to ${path}: ${String(error)}`));
     const { value } = (await response.json()) as { value: unknown };
     assert.ok(response.ok, `${path}: ${JSON.stringify(value)}`);
     return value;

@@ -62,15 +62,18 @@ const journeys: Record<string, (driver: Driver, engine: Engine) => Promise<void>
     const clipped = await driver.evaluate(() => [...document.querySelectorAll(".row :is(.line, .topic, .host)")].filter((e) => e.scrollHeight > e.clientHeight + 1).length);
     assert.equal(clipped, 0);
   },
-  "panel: an open line shows its fields, and its underlined ID leads to the whole request": async (driver) => {
+  "panel: an open line shows its root cause and its fields, and its ID is underlined": async (driver) => {
     await open(driver, "?search=SeatMapException");
     await driver.click(".row .time");
     await driver.text("#line .cause", /SocketTimeoutException/);
     assert.equal(await driver.evaluate(() => getComputedStyle(document.querySelector("#line .id-link")!).textDecorationLine), "underline");
+    await driver.text("#line .fields", /trace_id/);
+  },
+  "request: an ID in the open line leads to the whole request": async (driver) => {
+    await open(driver, "?search=SeatMapException");
+    await driver.click(".row .time");
     await driver.click("#line .whole .id-link");
     await driver.text("#count", /^2 lines$/);
-    await driver.click(".row .time");
-    await driver.text("#line .fields", /trace_id/);
   },
   "context: a line is centred among its surrounding lines, and so is the line of its shared link": async (driver) => {
     const [from, to] = [50, 10].map((minutes) => new Date(incident.now - minutes * 60_000).toISOString());

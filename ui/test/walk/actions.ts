@@ -106,7 +106,7 @@ const share: Action = async (walker) => {
     await row.element.click({ force: true });
   }
   const withContext = random.chance(50);
-  if (withContext) await button(/Surrounding lines|前后/).click({ force: true });
+  if (withContext) await button(/Surrounding lines|前后的行/).click({ force: true });
   if (withContext && page.viewportSize()!.width <= 720) await page.locator("#list").press("Enter"); // A phone has closed the panel.
   await page.evaluate(() => void (navigator.clipboard.writeText = async (text) => void (document.body.dataset.copied = text)));
   await button(/Copy link|复制链接/).click({ force: true });
