@@ -133,6 +133,7 @@ export class Mock {
   labels: Record<string, string[]> = { host: ["web1"], source: ["/var/log/syslog"] };
   readonly parsed = new Map<string, object>(); // by typed text; any other is taken as plain text
   knowsSearch = true; // false: it ignores the parameter, as released versions do
+  padsRows = true; // A test that counts how many rows fit on the screen must turn off the mixed heights.
   readonly others = new Map<string, Answer>(); // by path
   readonly tokens = new Tokens();
   readonly documents = new Documents();
@@ -218,7 +219,7 @@ export class Mock {
         "Content-Security-Policy": policy,
         "X-Content-Type-Options": "nosniff",
       });
-      res.end(extname(name) === ".css" ? bytes.toString() + mixedHeights : bytes);
+      res.end(extname(name) === ".css" && this.padsRows ? bytes.toString() + mixedHeights : bytes);
     } catch {
       res.writeHead(404).end();
     }

@@ -25,6 +25,9 @@ try {
     await sleep(2000);
   }
   await driver.screenshot(file);
+} catch (error) {
+  console.error(error.message); // The stack trace would contain the whole bundled driver.
+  process.exitCode = 1;
 } finally {
   await driver.stop();
 }

@@ -86,6 +86,7 @@ for (const [name, act] of Object.entries(actions)) {
 
 for (const px of [844, 664]) {
   test(`layout: a phone that is ${px} px high shows the navigation and five lines, even if they are exceptions`, async () => {
+    mock.padsRows = false;
     const line = `Request failed\njava.lang.IllegalStateException: ${"no cups ".repeat(20)}\n\tat a.B.c(B.java:1)\nCaused by: java.io.IOException: ${"no water ".repeat(20)}`;
     const assertFive = async () => {
       await w.text("#expand", /^\+2/);
