@@ -1,9 +1,9 @@
 // Handles scroll events in the list of lines, and scrolls the list automatically when needed. Rows never
 // scroll the list, because they are mounted again whenever they come near the screen. They use Reading.request instead.
 
-import { savePosition } from "../../state/navigation.ts";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import type { Line } from "../../state/lines.ts";
+import { savePosition } from "../../state/navigation.ts";
 import type { Reading } from "../../state/reading.ts";
 import type { Side, Start } from "../../state/results.ts";
 import { edgePx, type Rows } from "./rows.ts";
