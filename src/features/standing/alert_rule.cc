@@ -356,6 +356,27 @@ void add_chart(parameters& link, const std::string& function) {
   }
 }
 
+// Returns the condition with the opposite operator, such as status>=500 for status<500.
+std::string opposite_condition(std::string condition) {
+  static constexpr std::pair<std::string_view, std::string_view> opposites[] = {
+      {"!<<", "<<"}, {"<<", "!<<"}, {"!=", "="}, {"!~", "~"}, {"<=", ">"},
+      {">=", "<"},   {"<", ">="},   {">", "<="}, {"=", "!="}, {"~", "!~"}};
+  const std::size_t name_end = condition.starts_with('"') ? condition.find('"', 1) : 0;
+  const std::size_t at = condition.find_first_of("!=~<>", name_end);
+  for (const auto& [op, opposite] : opposites) {
+    if (at != std::string::npos && condition.compare(at, op.size(), op) == 0)
+      return condition.replace(at, op.size(), opposite);
+  }
+  return "";
+}
+
+// Returns the condition that selects the failing lines of a rule with "calc", or "" if there is
+// none. If a share is too low, the failing lines are those that it does not count.
+std::string failing_condition(const calc_limit& calc) {
+  if (calc.below.empty()) return calc.condition();
+  return calc.is_share() ? opposite_condition(calc.condition()) : "";
+}
+
 // The web UI has only one search box, so search terms joined by OR become one regular expression.
 parameters for_page(parameters asked) {
   std::erase_if(asked, [](const auto& p) { return p.first == "audit" || is_label_rules_mark(p); });
@@ -404,9 +425,8 @@ std::string page_link(const std::string& page, const alert_rule& rule, const std
   }
   if (rule.of_shapes()) p.emplace_back("tab", "patterns");
   if (rule.of_calc()) add_chart(p, rule.calc.function);
-  if (const std::string counted = rule.calc.condition();
-      !counted.empty() && rule.calc.below.empty())
-    p.emplace_back("where", counted);
+  if (const std::string failing = failing_condition(rule.calc); !failing.empty())
+    p.emplace_back("where", failing);
   p.emplace_back("from", format_rfc3339(from_unix_ms(from)));
   p.emplace_back("to", format_rfc3339(from_unix_ms(to)));
   std::string link = page + (page.ends_with('/') ? "ui/?" : "/ui/?");

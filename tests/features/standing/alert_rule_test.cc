@@ -100,6 +100,9 @@ TEST_CASE("alert link: the link opens the web UI with the rule's query", "[stand
   CHECK(link("q=a.b&q=c&not=d%2B", "") ==
         "http://h:1/ui/?q=a%5C.b%7Cc&regex=true&not=d%5C%2B" + range);
   CHECK(link("topic=web", "") == "http://h:1/ui/?q=&topic=web" + range);
+  rule.calc.function = "percent(status<500)";
+  rule.calc.below = "99%";
+  CHECK(link("q=a", "") == "http://h:1/ui/?q=a&where=status%3E%3D500" + range);
 }
 
 TEST_CASE("alert rule: the document is byte for byte the same as in released versions",

@@ -90,6 +90,7 @@ class Alerts(AlertCase):
         self.assertEqual(told["lines"], ["app=web1 OutOfMemory 1", "app=web1 OutOfMemory 2"])
         self.assertIn("Firing: oom, app web1: 2 lines, more than 1 in 5s\n```\napp=web1 OutOfMemory 1\n", told["text"])
         self.assertRegex(told["link"], rf"^http://[\d.]+:{node.api.rsplit(':')[-1]}/ui/\?q=OutOfMemory&.*where=app%3Dweb1&from=")
+        self.assertRegex(told["link"], r"&alert=oom&alert_value=web1&alert_since=\d+$")
         self.assertEqual(node.metric("oklog_alert_firing", '{name="oom"}'), 1)
         self.assertRegex(self.alert(node, "list")[0], r"^oom +firing +more than 1 in 5s +q=OutOfMemory")
         self.assertRegex(self.alert(node, "show", "oom")[0], r"(?s)notifies .*firing +web1 +since \d+s")

@@ -88,7 +88,7 @@ export async function sendChange<K extends DocumentKind = Kind>(
 ): Promise<SaveResult<K>> {
   try {
     const headers = { ...how.headers, Accept: `${problemJson}, */*`, ...(token && { Authorization: `Bearer ${token}` }) };
-    const response = await fetchInSession(url, { ...how, headers, signal: AbortSignal.timeout(timeoutMs), cache: "no-store" });
+    const response = await fetchInSession(url, { ...how, headers, signal: how.signal ?? AbortSignal.timeout(timeoutMs), cache: "no-store" });
     if (response.ok) changeWarning.value = { sentence: response.headers.get("X-Oklog-Warning") ?? "" };
     if (response.ok) return { kind: "done", is: read(parseJson(await response.text())) };
     if (token !== undefined && (await lackOf(response))) return { kind: "token", shown: token !== "" };

@@ -13,6 +13,7 @@ export interface Fired {
   lines: number; // The number of lines in the window at the last evaluation, or the number of new patterns.
   amount: string; // The result of the rule's function, such as "7.5% (9 of 120)", or empty.
   tooFewLines: boolean;
+  reason: string; // Set to hours_ended or group_vanished if the alert was resolved without a recovery.
   shapes: string[]; // The latest new patterns. The list is empty for a rule that counts lines.
   error: string; // The reason why the notification failed.
 }
@@ -37,6 +38,15 @@ export interface Standing {
   tooFewLines: boolean; // True if the last window had fewer lines than the rule requires.
   hoursBegin?: number; // If the rule is outside its working hours, the time at which they next begin, in ms.
   holds: Hold[]; // The pause and any mutes that apply to an alert.
+  late?: Period & { lines: number; ageS: number }; // The matches that arrived too late to count.
+  lateUnchecked: boolean; // True if some late lines were not examined, so there may have been more.
+  missed?: Period; // The rule may have missed an incident in this period.
+  interrupted?: Period; // The rule could not read all lines in this period, but has caught up since.
+}
+
+export interface Period {
+  from: number; // ms
+  to: number;
 }
 
 export interface Hold {
@@ -49,18 +59,22 @@ export interface Hold {
 export interface AllStanding {
   all: Standing[];
   missing: string[]; // The nodes that did not respond.
+  supportsControls?: true; // Set if the node supports mutes and timed pauses.
   supportsHours?: true; // Set if the node supports working hours and a minimum number of lines.
 }
 
 export function readStanding(answer: unknown): AllStanding {
   const support = part(answer, "shares_and_hours") === true && { supportsHours: true as const };
-  return { all: list(answer, "standing").flatMap(readOne), missing: texts(answer, "missing"), ...support };
+  const controls = part(answer, "controls") === true && { supportsControls: true as const };
+  return { all: list(answer, "standing").flatMap(readOne), missing: texts(answer, "missing"), ...support, ...controls };
 }
 
 function readOne(j: unknown): Standing[] {
   const [kind, name] = [text(j, "kind"), text(j, "name")];
   if ((kind !== "alert" && kind !== "transfer") || name === "") return [];
   const n = (member: string) => count(j, member) ?? 0;
+  const late = part(j, "late");
+  const latePeriod = readPeriod(late);
   const standing: Standing = {
     kind, name, version: text(j, "version"), state: text(j, "state"), node: text(j, "node"), to: text(j, "to"),
     behindS: count(j, "behind_s"), given: n("given"), rate: n("given_a_second"),
@@ -69,16 +83,23 @@ function readOne(j: unknown): Standing[] {
     shapesKnown: count(j, "shapes_known"), begins: text(j, "begins") ? time(j, "begins") : undefined,
     hoursBegin: time(j, "hours_begin") || undefined, tooFewLines: part(j, "too_few_lines") === true,
     holds: list(j, "mutes").map((m) => ({ paused: false, only: text(m, "only"), who: text(m, "who"), until: time(m, "until") })),
+    late: latePeriod && { ...latePeriod, lines: count(late, "lines") ?? 0, ageS: count(late, "age_s") ?? 0 },
+    lateUnchecked: part(j, "late_unchecked") === true,
+    missed: readPeriod(part(j, "missed")), interrupted: readPeriod(part(j, "interrupted")),
   };
   const who = text(j, "paused_by");
   if (who) standing.holds.push({ paused: true, only: "", who, until: time(j, "paused_until") });
   return [standing];
 }
 
+function readPeriod(j: unknown): Period | undefined {
+  return isObject(j) ? { from: time(j, "from"), to: time(j, "to") } : undefined;
+}
+
 function readFired(j: unknown): Fired {
   return {
     by: text(j, "by"), state: text(j, "state"), since: time(j, "since"),
-    amount: text(j, "amount"), tooFewLines: part(j, "too_few_lines") === true,
+    amount: text(j, "amount"), reason: text(j, "reason"), tooFewLines: part(j, "too_few_lines") === true,
     lines: count(j, "count") ?? 0, shapes: texts(j, "shapes"), error: text(j, "error"),
   };
 }

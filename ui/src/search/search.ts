@@ -34,6 +34,7 @@ export interface Search {
   around?: Scope; // Set if the marked line is shown with its surrounding lines.
   live: boolean;
   view: View;
+  alert?: Params; // Identifies the alert whose card is shown above the lines (see standing/link.ts).
 }
 
 export const emptySearch: Search = {
@@ -110,6 +111,7 @@ export function toAddress(s: Search): string {
   } else {
     p.set("window", s.window);
   }
+  for (const [name, value] of s.alert ?? []) p.set(name, value);
   return "?" + p.toString();
 }
 
@@ -154,6 +156,7 @@ export function fromAddress(queryString: string, now = Date.now()): FromAddress 
   if (scopes.includes(around as Scope)) s.around = around as Scope;
   else if (around !== null) error = invalidValueError("around", around, scopes);
   s.live = yes("live");
+  if (p.get("alert")) s.alert = [...p].filter(([name]) => name.startsWith("alert"));
   s.view = readView(p);
   error ||= viewError(p);
   const window = p.get("window");

@@ -8,7 +8,7 @@ import { cluster } from "./cluster.ts";
 import { notices, type Notice } from "./notices.ts";
 import { results } from "./page.ts";
 import type { Results } from "./results.ts";
-import { firing } from "./standing.ts";
+import { firing, standing } from "./standing.ts";
 
 export interface Message {
   about: string; // The subject of a notice, or "cluster" or "firing".
@@ -51,12 +51,23 @@ function messageOf(n: Notice): Message {
   return { about, level, rank, causes: about === "drop" ? n.causes!.filter((rule) => !isNegligible(n.durations?.[rule])) : causes };
 }
 
+// Earlier versions did not name the alert in a notification's link. Such a link ends with two times whose colons are
+// not encoded, whereas the web UI encodes them.
+const earlierLink = /&from=[\dT.-]+:[\d:.]+Z&to=[\dT:.-]+Z(&changes=.*)?$/;
+
+// True if the address may come from a notification. The card of that alert then replaces the message about all firing
+// alerts, because the user could mistake another alert for the one that they were notified of.
+export const showsAlertCard = computed(() => {
+  const { alert } = results.value.search;
+  return !boardName.value && (!!alert || (earlierLink.test(location.search) && !!standing.value?.all.length));
+});
+
 const messages = computed(() => {
   const all = boardName.value ? [] : notices.value.map(messageOf); // A dashboard shows no search.
   const alerts = firing.value.map(({ rule, fired }) => `${rule.name} ${fired.by} ${fired.since}`);
   const level = cluster.value?.level;
   if (problems.value.length > 0) all.push({ about: "cluster", level: level!, rank: level === "error" ? 4 : 5.5, causes: problems.value });
-  if (alerts.length > 0) all.push({ about: "firing", level: "warning", rank: 5, causes: alerts });
+  if (alerts.length > 0 && !showsAlertCard.value) all.push({ about: "firing", level: "warning", rank: 5, causes: alerts });
   return all.sort((a, b) => a.rank - b.rank);
 });
 

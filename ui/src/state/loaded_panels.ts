@@ -12,7 +12,7 @@ import type { Notice } from "../node/said.ts";
 import type { DocumentVersion, Kind } from "../node/standing.ts";
 import { askWarnings } from "../node/warnings.ts";
 import { askWhy } from "../node/why.ts";
-import { ask } from "../search/ask.ts";
+import { ask, disksOnly } from "../search/ask.ts";
 import type { Range } from "../search/range.ts";
 import type { Search } from "../search/search.ts";
 import { judge, judgeCalculated, spansFor, type Judged, type Rule } from "../standing/rule.ts";
@@ -31,19 +31,26 @@ export function useStandingDocument(kind: Kind, name: string, version?: string):
   return { seen, isGone: all !== undefined && !seen };
 }
 
+export const useAlertRules = (): DocumentVersion[] | undefined => useLoaded(() => readDocuments("alert"), []);
+
 // Returns the names of the receivers that an alert can notify instead of an address.
 export function useReceivers(): string[] {
   return useLoaded(() => readDocuments("receiver"), [])?.map((d) => d.name) ?? [];
 }
 
-// Returns the most recent matching lines, with the newest last.
-export function useLatestLines(search: Search, from: string, limit: number): LogRecord[] {
+// Returns the most recent matching lines, with the newest last. The result is undefined if there is no search, while it
+// is loading, and if an empty result may be incomplete. A change to `revision` loads the lines again.
+export function useLatestLines(search: Search | undefined, limit: number, revision?: unknown): LogRecord[] | undefined {
+  const url = search && ask("query", search, { order: "desc", limit: String(limit), ...disksOnly });
   const load = async (stale: AbortSignal) => {
+    if (!url) return undefined;
     const found: LogRecord[] = [];
-    await readAnswer(ask("query", search, { from, order: "desc", limit: String(limit) }), stale, collectInto(found));
-    return found.reverse();
+    let isPartial = false;
+    const { kind } = await readAnswer(url, stale, { ...collectInto(found), coverage: ({ state }) => (isPartial = state === "partial") });
+    return { url, lines: found.length > 0 || (kind === "done" && !isPartial) ? found.reverse() : undefined };
   };
-  return useLoaded(load, []) ?? [];
+  const loaded = useLoaded(load, [url, revision]);
+  return loaded?.url === url ? loaded?.lines : undefined;
 }
 
 const judgedValuesMax = 100;

@@ -30,6 +30,8 @@ export const lacksNodes = computed(() => notices.value.some((n) => n.about === "
 
 // The node's warning that the displayed search selects topics that the user may not read. It is usually empty.
 export const forbiddenTopics = signal("");
+// If the displayed search is that of an alert on missing lines, this text explains why it has no lines.
+export const silenceNote = signal("");
 
 export function showNotice(n: Notice): void {
   const all = notices.value;

@@ -15,7 +15,7 @@ function parameterFor(origin: Results, linked: Search): string {
   const { search } = origin;
   const isSameRange = search.window === linked.window && search.from === linked.from && search.to === linked.to;
   const timed = isSameRange ? search : withFixedTimes(search, origin.covered());
-  return toAddress({ ...timed, line: "", columns: [], view: { ...plainView, compare: search.view.compare } }).slice(1);
+  return toAddress({ ...timed, line: "", alert: undefined, columns: [], view: { ...plainView, compare: search.view.compare } }).slice(1);
 }
 
 // Returns the text to append to the URL of `linked` so that it shows the findings that are on screen.

@@ -32,7 +32,7 @@ function isListedAlike(a: Search, b: Search): boolean {
   return questionOf(a) === questionOf(b) && a.window === b.window && a.from === b.from && a.to === b.to;
 }
 
-export const savedAddress = (s: Search): string => toAddress({ ...s, line: "" });
+export const savedAddress = (s: Search): string => toAddress({ ...s, line: "", alert: undefined });
 
 export function forget(one: Kept): void {
   savedList.value = inBrowser.value.filter((k) => k !== one);

@@ -25,7 +25,8 @@ export const firing = computed<Firing[]>(() => {
 });
 
 let requests = 0;
-let refused = false; // Polling pauses after a rejection, until the user signs in or opens a panel.
+// Polling pauses after a rejection, until the user signs in or opens a panel.
+export const standingRefused = signal(false);
 
 // Only the response to the latest request is used. If there is no response, the previous state is kept, because the
 // cluster status already reports that the node is not responding.
@@ -33,14 +34,14 @@ export async function lookAtStanding(stopped?: AbortSignal): Promise<void> {
   const mine = ++requests;
   const { response, json } = await getJson("../standing", { stopped });
   if (mine !== requests || !response) return;
-  refused = response.status >= 400 && response.status < 500;
+  const refused = (standingRefused.value = response.status >= 400 && response.status < 500);
   if (response.ok || refused) known.value = refused ? undefined : readStanding(json);
 }
 
 export function watchStanding(): void {
   poll({
     ask: lookAtStanding,
-    pauseMs: () => (refused ? Infinity : panel.value === "standing" ? openEveryMs : everyMs),
+    pauseMs: () => (standingRefused.value ? Infinity : panel.value === "standing" ? openEveryMs : everyMs),
     restartOn: () => [missingAccess.value, signedIn.value, panel.value],
   });
 }

@@ -10,7 +10,7 @@ import { later } from "./dialogs/later.tsx";
 import { useKeys } from "./keys.ts";
 import { ListHead } from "./list/head.tsx";
 import { Login } from "./login/login.tsx";
-import { Banner } from "./notices/notices.tsx";
+import { AlertOfLink, Banner } from "./notices/notices.tsx";
 import { Side } from "./side/side.tsx";
 import { OpenTab } from "./tabs/tabs.tsx";
 import { boardName, editedTile } from "../state/board.ts";
@@ -31,6 +31,7 @@ export function App(): JSX.Element {
     <>
       <header>
         {!isBoard && <Bar />}
+        <AlertOfLink />
         <Banner />
         <Panels />
         {editedTile.value && <TileEditor />}

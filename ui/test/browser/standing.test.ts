@@ -136,7 +136,8 @@ test("standing: a search can be previewed and saved as an alert, using an admin 
   const told = { notify: ["https://hook.example/x"], changes: true, settings: {}, paused: false };
   const rule = { over: "5m", more_than: 1000, fewer_than: null, by: "" };
   assert.deepEqual(made, { question: "q=out+of+tea&where=env%3Dprod&audit=no", ...rule, ...told });
-  await w.page.getByRole("button", { name: "Pause" }).click(); // The UI does not ask for the token again.
+  await w.page.getByRole("button", { name: "Pause" }).click();
+  await w.page.getByRole("button", { name: "Until it is resumed" }).click(); // The UI does not ask for the token again.
   await w.page.getByRole("button", { name: "Resume" }).waitFor();
   assert.doesNotMatch(await w.page.evaluate(() => JSON.stringify([localStorage, sessionStorage, document.cookie])), /oklog_/);
   await w.close(/status of 40[13]/);

@@ -8,6 +8,7 @@
 #include "features/standing/only_topic.h"
 #include "oklog/base/hash.h"
 #include "oklog/base/invariant.h"
+#include "oklog/base/percent.h"
 #include "oklog/env/task_group.h"
 #include "oklog/loss/report.h"
 #include "oklog/output/output.h"
@@ -37,6 +38,23 @@ standing::time_range_ms linked_range(const standing::alert_rule& rule,
     range.end = std::max(range.end, static_cast<std::int64_t>(id.ms()) + 1000);
   }
   return range;
+}
+
+// Returns a link to the alert's lines. Its last parameters identify the alert, and are ignored by
+// older versions of the web UI (see ui/src/standing/link.ts).
+std::string alert_link(const alert_identity& who, const standing::alert_rule& rule,
+                       const output::notice& n, const standing::alert_record& record) {
+  const auto [from, to] = linked_range(rule, record);
+  const standing::listed_value seen{n.entry, n.value};
+  std::string link = n.entry.empty() ? standing::page_link(who.page(), rule, n.value, from, to)
+                                     : standing::page_link(who.page(), rule, seen, from, to);
+  if (link.empty()) return link;
+  link += "&alert=" + percent_encode(who.name);
+  // The value is written as in the rule's status and in its mutes.
+  const std::string value = n.entry + (n.entry.empty() || n.value.empty() ? "" : ", ") + n.value;
+  if (!value.empty()) link += "&alert_value=" + percent_encode(value);
+  if (n.test || !n.problem.empty()) link += "&alert_kind=" + (n.test ? "test" : n.problem);
+  return link + "&alert_since=" + std::to_string(record.since);
 }
 
 }  // namespace
@@ -78,11 +96,7 @@ output::notice notice_of(const alert_identity& who, const standing::alert_rule& 
   // back.
   n.since = from_unix_ms(fires ? record.since : std::min(record.since, record.resolved));
   n.until = from_unix_ms(record.resolved);
-  if (n.problem.empty()) {
-    const standing::time_range_ms shown = linked_range(rule, record);
-    n.link = listed ? standing::page_link(who.page(), rule, seen, shown.begin, shown.end)
-                    : standing::page_link(who.page(), rule, n.value, shown.begin, shown.end);
-  }
+  n.link = alert_link(who, rule, n, record);
   // The ID stays the same if the notification is resent after a crash, and when the alert resolves.
   n.id = to_hex(xxh3_128(who.name + '\n' + about + '\n' + std::to_string(record.since)));
   return n;
@@ -98,6 +112,9 @@ output::notice sample_notice(const alert_identity& who, const standing::alert_ru
       notice_of(who, rule, rule.by.empty() && rule.list.empty() ? "=" : "=test", r, true);
   n.rule += " (test)";
   n.test = true;
+  output::notice without_value;  // No line has the invented value, so the link omits it.
+  without_value.test = true;
+  n.link = alert_link(who, rule, without_value, r);
   for (const std::string& name : output::template_fields(rule.body_template)) {
     n.fields[name] = "test";
   }

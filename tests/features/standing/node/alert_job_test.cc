@@ -298,6 +298,8 @@ TEST_CASE("alert job: an absence alert fires, and an unreachable cluster is repo
   n.world.run_for(60s);
   REQUIRE(hook.calls.size() == 3);
   CHECK(hook.calls[2].body["problem"] == "unjudged");
+  CHECK(hook.calls[2].body["link"].get<std::string>().find("&alert_kind=unjudged&") !=
+        std::string::npos);
   CHECK_FALSE(hook.calls[2].body["missing"].empty());
   REQUIRE(n.start());
   n.world.run_for(40s);

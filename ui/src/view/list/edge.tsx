@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { wider } from "../../search/range.ts";
-import { forbiddenTopics } from "../../state/notices.ts";
+import { forbiddenTopics, silenceNote } from "../../state/notices.ts";
 import { go } from "../../state/page.ts";
 import type { Results, Side } from "../../state/results.ts";
 import { t } from "../../words/words.ts";
@@ -45,7 +45,7 @@ export function Empty({ results }: { results: Results }): JSX.Element | null {
   if (results.phase.value !== "done" || results.lines.all.length > 0 || results.matches) return null;
   return (
     <div class="empty">
-      <p>{forbiddenTopics.value ? t("No lines match in the topics that you may read.") : t("No lines match in this time range.")}</p>
+      <p>{forbiddenTopics.value ? t("No lines match in the topics that you may read.") : silenceNote.value || t("No lines match in this time range.")}</p>
       <FurtherBack results={results} />
     </div>
   );

@@ -2,16 +2,23 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { said } from "../../node/said.ts";
-import { dismissBanner, expanded, pending, shownMessages, toggleBanner } from "../../state/banner.ts";
+import { dismissBanner, expanded, pending, shownMessages, showsAlertCard, toggleBanner } from "../../state/banner.ts";
 import { notices, type Notice } from "../../state/notices.ts";
 import { narrow } from "../../state/settings.ts";
 import { counted, t } from "../../words/words.ts";
 import { ClusterLine } from "../cluster/cluster.tsx";
 import { Button, withCode } from "../controls.tsx";
+import { later } from "../dialogs/later.tsx";
 import { FiringLine } from "../standing/firing.tsx";
 import "./notices.css";
 
 const detailsMax = 20;
+
+const LinkedAlert = later(async () => (await import("../standing/card.tsx")).LinkedAlert);
+
+export function AlertOfLink(): JSX.Element | null {
+  return showsAlertCard.value ? <LinkedAlert /> : null;
+}
 
 // Notes use the "status" role, because screen readers interrupt the user for the "alert" role.
 export function Banner(): JSX.Element {

@@ -3,12 +3,13 @@
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { text } from "../../node/json.ts";
+import type { LogRecord } from "../../node/record.ts";
 import { said } from "../../node/said.ts";
-import type { Fired } from "../../node/standing.ts";
+import type { DocumentVersion, Fired } from "../../node/standing.ts";
 import { moment } from "../../search/clock.ts";
-import { fieldIs, where } from "../../search/condition.ts";
-import { questionOf, searchOf } from "../../search/question.ts";
+import { questionOf } from "../../search/question.ts";
 import type { Search } from "../../search/search.ts";
+import { alertParams, causingLines, countedLines, inRange } from "../../standing/link.ts";
 import { ruleOf } from "../../standing/rule.ts";
 import { useJudged, useLatestLines } from "../../state/loaded_panels.ts";
 import { go } from "../../state/page.ts";
@@ -19,6 +20,7 @@ import { andMore, t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
 import { Chart } from "./chart.tsx";
 import { howItIs } from "./firing.tsx";
+import { useSilence } from "./silence.ts";
 
 const linesMost = 20;
 const lineChars = 240;
@@ -27,17 +29,18 @@ const windowsShown = 12;
 
 interface LinesProps {
   all: readonly Fired[]; // The rule's unresolved alerts.
-  document: Readonly<Record<string, unknown>>;
-  by?: string; // The field value to show initially.
+  seen: DocumentVersion;
+  value: string; // The field value to show. Its alert may have been resolved.
+  choose: (value: string) => void;
 }
 
-export function AlertLines({ all, document, by }: LinesProps): JSX.Element {
-  const [value, choose] = useState(by);
-  const fired = all.find((f) => f.by === value) ?? all[0];
+export function AlertLines({ all, seen: { name, document }, value, choose }: LinesProps): JSX.Element {
+  const fired = all.find((f) => f.by === value);
   const rule = ruleOf(document);
   const field = text(document, "by");
-  const search = ofValue(searchOf(text(document, "question")), field, fired?.by ?? "");
+  const search = countedLines(document, value);
   const since = fired?.since;
+  const silence = useSilence(document, value, fired?.state === "firing" ? fired : undefined);
   const shown = useMemo(() => {
     const now = Date.now();
     const start = Math.min(now, since ?? now);
@@ -45,28 +48,21 @@ export function AlertLines({ all, document, by }: LinesProps): JSX.Element {
     const to = rule.calc ? start + Math.floor((now - start) / rule.overMs) * rule.overMs : now;
     return { from: start - windowsShown * rule.overMs, to };
   }, [since, rule.overMs, rule.calc]);
-  const { judged, refusal } = useJudged(questionOf(search), rule, fired ? "" : field, shown);
+  const { judged, refusal } = useJudged(questionOf(search), rule, fired || value ? "" : field, shown);
   // The bar of a function's window starts where the window ends, because that is when its result can start an alert.
   const shift = judged && rule.calc && fired ? judged.width - 1 : 0;
   return (
     <>
-      {all.length > 1 && <Values all={all} chosen={fired} choose={choose} />}
+      {all.length > (fired ? 1 : 0) && <Values all={all} chosen={fired} choose={choose} />}
+      {value && !fired && <p><LineText text={t("The alert for {value} is not firing.", { value })} /></p>}
+      {silence && <p>{silence}</p>}
       {refusal && <p class="error">{said(refusal)}</p>}
       {judged && <Chart judged={{ ...judged, from: judged.from + shift }} rule={rule} since={fired?.state === "firing" ? fired.since : Infinity} />}
-      {fired && <LatestLines key={fired.by} search={search} from={fired.since - rule.overMs} />}
+      {fired && (
+        <LatestLines search={{ ...inRange(causingLines(document, value), fired.since - rule.overMs), alert: alertParams({ name, value, since }) }} />
+      )}
     </>
   );
-}
-
-// Narrows the search to one alert's lines. If the rule groups by several fields, the value is a CSV row in which an
-// empty cell means that the field is missing.
-function ofValue(s: Search, by: string, value: string): Search {
-  if (!by || !value) return s;
-  const fields = by.split(",");
-  const cells = [...`${value},`.matchAll(/(?:"((?:[^"]|"")*)"|([^,]*)),/g)].map(([, quoted, plain]) => quoted?.replaceAll('""', '"') ?? (plain || undefined));
-  const values = fields.length > 1 ? cells : [value];
-  const conditions = fields.flatMap((name, i) => (values[i] === undefined ? where(`!"${name.trim()}"`) : fieldIs(name.trim(), values[i]) ?? []));
-  return { ...s, conditions: [...s.conditions, ...conditions] };
 }
 
 interface ValuesProps {
@@ -98,26 +94,31 @@ function Values({ all, chosen, choose }: ValuesProps): JSX.Element {
   );
 }
 
-// Shows the latest lines since `from` (in ms) with the newest last, and a button that searches for all of them.
-function LatestLines({ search, from }: { search: Search; from: number }): JSX.Element | null {
-  const begin = new Date(from).toISOString();
-  const lines = useLatestLines(search, begin, linesMost);
-  const show = () => {
-    closePanel();
-    go({ ...search, window: "absolute", from: begin, to: "" });
-  };
+// Shows the latest lines with the newest last, and a button that searches for all of them.
+function LatestLines({ search }: { search: Search }): JSX.Element {
   return (
     <>
-      <ol class="lines-of">
-        {lines.map((l) => (
-          <li key={l.ulid}>
-            <time>{moment(l.time)}</time> <LineText text={withoutCr(l.line)} to={Math.min(l.line.length, lineChars)} />
-          </li>
-        ))}
-      </ol>
+      <LineList lines={useLatestLines(search, linesMost) ?? []} />
       <p>
-        <Button onClick={show}>{t("Show these lines in a search")}</Button>
+        <Button onClick={() => showSearch(search)}>{t("Show these lines in a search")}</Button>
       </p>
     </>
   );
+}
+
+export function LineList({ lines }: { lines: readonly LogRecord[] }): JSX.Element {
+  return (
+    <ol class="lines-of">
+      {lines.map((l) => (
+        <li key={l.ulid}>
+          <time>{moment(l.time)}</time> <LineText text={withoutCr(l.line)} to={Math.min(l.line.length, lineChars)} />
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+export function showSearch(search: Search): void {
+  closePanel();
+  go(search);
 }

@@ -5,11 +5,15 @@ import { joined, lineCount, number, t } from "../../words/words.ts";
 
 // Describes a rule, for example as "more than 3 lines in 5 min · for each host · notifies hook.example.com".
 export function ruleText(document: unknown): string {
+  const who = texts(document, "notify").map(hostOf).join(", ");
+  return joined(conditionText(document), who && t("notifies {who}", { who }));
+}
+
+export function conditionText(document: unknown): string {
   const { calc, overMs, forMs, minLines } = ruleOf(document);
   const [more, fewer, above] = [count(document, "more_than"), count(document, "fewer_than"), text(document, "above")];
   const time = lasting(overMs / 1000);
   const field = text(document, "by");
-  const who = texts(document, "notify").map(hostOf).join(", ");
   const unseenMs = durationMs(text(document, "new"));
   const hours = texts(document, "during").join(", ");
   const zone = text(document, "zone") || "UTC";
@@ -23,7 +27,6 @@ export function ruleText(document: unknown): string {
     forMs > 0 && t("for {time}", { time: lasting(forMs / 1000) }),
     field && t("for each {field}", { field }),
     hours && t("during {hours} ({zone})", { hours, zone }),
-    who && t("notifies {who}", { who }),
   );
 }
 
