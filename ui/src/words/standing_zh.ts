@@ -55,7 +55,6 @@ export const standingZh: Record<string, string> = {
   "Close the alert": "关闭此告警",
   "Extend to now": "延长至当前",
   "Refresh": "刷新",
-  "Open the rule": "打开规则",
   "Show all alerts": "查看全部告警",
   "Show the lines that caused it": "查看导致告警的日志",
   "Still firing since {time}": "自 {time} 起仍在触发",

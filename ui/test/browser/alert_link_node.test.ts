@@ -150,7 +150,7 @@ for (const [posture, screen] of Object.entries({ upright, sideways })) {
 
 test("alert link: the rule's page lists the failing lines, and can mute, test and pause the rule", options, async () => {
   const w = await open(await linkOf("error-rate", "checkout"));
-  await press(w, "Open the rule");
+  await press(w, "Details");
   assert.doesNotMatch(await w.text("dialog .lines-of", /declined/), /paid/);
   assert.deepEqual(await w.page.locator("dialog .rule-actions button").allTextContents(), ["Mute", "Send a test", "Pause", "Edit", "Remove …"]);
   await press(w, "Mute", "dialog");

@@ -75,14 +75,8 @@ export function RuleActions({ seen, status, value, children }: RuleActionsProps)
     if (sent.kind !== "done") setDeliveries(undefined);
     return sent;
   };
-  const remove = async () => {
-    const removed = await removeStanding(seen);
-    if (removed.kind === "done") place.value = { at: "list" };
-    return removed;
-  };
   const runs = (action: Action) => ({ onClick: () => void run(action) });
   const pausing = paused ? runs(() => resume(seen)) : isAlert ? toggle("pause") : runs(() => pause(seen));
-  const cancel = <Button onClick={closePrompt}>{prompt === "remove" ? t("Keep") : t("Cancel")}</Button>;
 
   return (
     <Form class="decide rule-actions" submit={() => last.current && run(last.current)}>
@@ -98,32 +92,55 @@ export function RuleActions({ seen, status, value, children }: RuleActionsProps)
           </>
         )}
       </div>
-      {prompt === "mute" && <MutePrompt seen={seen} value={value} choose={(only, duration) => void run(() => mute(seen, only, duration))}>{cancel}</MutePrompt>}
-      {prompt === "unmute" && (
-        <Choices legend={t("Which mute should end?")}>
-          {mutes.map((only) => <Button key={only} {...runs(() => unmute(seen, [only]))}><LineText text={only || t("The whole rule")} /></Button>)}
-          <Button {...runs(() => unmute(seen, mutes))}>{t("All of them")}</Button>
-          {cancel}
-        </Choices>
-      )}
-      {prompt === "pause" && (
-        <Choices legend={t("How long should {name} be paused? The whole rule is not evaluated during a pause.", { name: seen.name })}>
-          <Durations choose={(duration) => void run(() => pause(seen, duration))} />
-          <Button {...runs(() => pause(seen))}>{t("Until it is resumed")}</Button>
-          {cancel}
-        </Choices>
-      )}
-      {prompt === "remove" && (
-        <Choices legend={t("Remove this rule from the whole cluster?")}>
-          <Button class="grave" {...runs(remove)}>{t("Remove")}</Button>
-          {cancel}
-        </Choices>
-      )}
+      {prompt && <OpenPrompt {...{ prompt, seen, value, mutes }} run={(action) => void run(action)} close={closePrompt} />}
       <div class="deliveries" role="status">{deliveries && <Deliveries deliveries={deliveries} />}</div>
       {/* A dialog over the card may have its own field for the token. */}
       {!(children && panel.value) && <Failure result={result} seen={seen} />}
     </Form>
   );
+}
+
+interface PromptProps extends Pick<RuleActionsProps, "seen" | "value"> {
+  prompt: Prompt;
+  mutes: readonly string[]; // The muted values. An empty string stands for the whole rule.
+  run: (action: Action) => void;
+  close: () => void;
+}
+
+function OpenPrompt({ prompt, seen, value, mutes, run, close }: PromptProps): JSX.Element {
+  const remove = async () => {
+    const removed = await removeStanding(seen);
+    if (removed.kind === "done") place.value = { at: "list" };
+    return removed;
+  };
+  const cancel = <Button onClick={close}>{prompt === "remove" ? t("Keep") : t("Cancel")}</Button>;
+  switch (prompt) {
+    case "mute":
+      return <MutePrompt seen={seen} value={value} choose={(only, duration) => run(() => mute(seen, only, duration))}>{cancel}</MutePrompt>;
+    case "unmute":
+      return (
+        <Choices legend={t("Which mute should end?")}>
+          {mutes.map((only) => <Button key={only} onClick={() => run(() => unmute(seen, [only]))}><LineText text={only || t("The whole rule")} /></Button>)}
+          <Button onClick={() => run(() => unmute(seen, mutes))}>{t("All of them")}</Button>
+          {cancel}
+        </Choices>
+      );
+    case "pause":
+      return (
+        <Choices legend={t("How long should {name} be paused? The whole rule is not evaluated during a pause.", { name: seen.name })}>
+          <Durations choose={(duration) => run(() => pause(seen, duration))} />
+          <Button onClick={() => run(() => pause(seen))}>{t("Until it is resumed")}</Button>
+          {cancel}
+        </Choices>
+      );
+    case "remove":
+      return (
+        <Choices legend={t("Remove this rule from the whole cluster?")}>
+          <Button class="grave" onClick={() => run(remove)}>{t("Remove")}</Button>
+          {cancel}
+        </Choices>
+      );
+  }
 }
 
 function Choices({ legend, children }: { legend: string; children: ComponentChildren }): JSX.Element {

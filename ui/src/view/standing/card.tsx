@@ -99,7 +99,7 @@ function AlertCard({ alert, search, all }: CardProps & { all: AllStanding }): JS
       {seen ? (
         <RuleActions seen={seen} status={status} value={alert.value}>
           <ExtendButton search={search} />
-          <Button onClick={() => openStanding({ at: "one", kind: "alert", name: alert.name, by: alert.value })}>{t("Open the rule")}</Button>
+          <Button onClick={() => openStanding({ at: "one", kind: "alert", name: alert.name, by: alert.value })}>{t("Details")}</Button>
         </RuleActions>
       ) : (
         isGone && <div class="buttons"><ExtendButton search={search} /></div>
@@ -173,7 +173,7 @@ function Examples({ alert, search, seen: { document }, fired }: DetailsProps): J
     go(causes);
   };
   return (
-    <div class="examples">
+    <div class="alert-causes">
       <LineList lines={lines ?? []} />
       <Button onClick={show}>{t("Show the lines that caused it")}</Button>
     </div>
