@@ -59,8 +59,8 @@ if(OKLOG_RELEASE)
   oklog_add_test(page.unit COMMAND node ${ui}/test/run.mjs unit PROPERTIES PROCESSORS 2 COST 20)
 
   # These files use a mock of the API, and are in the full tier. The others use real nodes.
-  set(with_mock agents bar bars boards changes cluster drop explain following layout lines live login new_patterns_alert
-                panel rows scrolling search side standing tabs waiting)
+  set(with_mock agents bar bars boards changes cluster drop explain following layout lines live login navigation new_patterns_alert
+                panel phone rows scrolling search side standing tabs waiting)
   file(GLOB files CONFIGURE_DEPENDS ${ui}/test/browser/*.test.ts)
   foreach(file ${files})
     get_filename_component(name ${file} NAME_WE)

@@ -8,8 +8,8 @@ import { alertParams, type LinkedAlert } from "../standing/link.ts";
 import { toUrlParams } from "../search/params.ts";
 import { t } from "../words/words.ts";
 import { saveStanding, withAdminToken } from "./changes.ts";
+import { currentAddress, panel, replaceAddress } from "./navigation.ts";
 import { showAddress } from "./page.ts";
-import { panel } from "./panel.ts";
 import { lookAtStanding, standing, standingRefused } from "./standing.ts";
 import { poll } from "./visibility.ts";
 
@@ -74,6 +74,6 @@ export function useCurrentStanding(): void {
 
 // Adds the alert to a link that did not name it. The history entry is replaced, so that Back still leaves the page.
 export function nameAlertInAddress(alert: LinkedAlert): void {
-  history.replaceState(history.state, "", `${location.search}&${toUrlParams(alertParams(alert)).toString()}${location.hash}`);
+  replaceAddress(`${currentAddress()}&${toUrlParams(alertParams(alert)).toString()}`);
   showAddress();
 }

@@ -5,6 +5,7 @@ import { computed, effect, signal } from "@preact/signals";
 import type { Notice as Problem } from "../node/said.ts";
 import { boardName } from "./board.ts";
 import { cluster } from "./cluster.ts";
+import { currentAddress } from "./navigation.ts";
 import { notices, type Notice } from "./notices.ts";
 import { results } from "./page.ts";
 import type { Results } from "./results.ts";
@@ -59,7 +60,7 @@ const earlierLink = /&from=[\dT.-]+:[\d:.]+Z&to=[\dT:.-]+Z(&changes=.*)?$/;
 // alerts, because the user could mistake another alert for the one that they were notified of.
 export const showsAlertCard = computed(() => {
   const { alert } = results.value.search;
-  return !boardName.value && (!!alert || (earlierLink.test(location.search) && !!standing.value?.all.length));
+  return !boardName.value && (!!alert || (earlierLink.test(currentAddress()) && !!standing.value?.all.length));
 });
 
 const messages = computed(() => {
