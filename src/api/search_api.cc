@@ -4,7 +4,7 @@
 #include "api/params.h"
 #include "oklog/api/call.h"
 #include "oklog/api/route_list.h"
-#include "oklog/http/refusals.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/query/search.h"
 #include "oklog/query/warnings.h"
 
@@ -15,8 +15,8 @@ env::awaitable<result<>> handle_search(const http::request& r, http::responder& 
   CO_TRY_LET(const bool exact, parse_exact_case(r.param("case").value_or("any")));
   const auto described = describe_search(r.param("search").value_or(""), exact);
   if (!described) {
-    out.set(http::refusal_header, "search_too_large");
-    co_return described.error();
+    const error_cause cause{"search_too_large"};
+    co_return with_cause(described.error(), cause);
   }
   const std::string body = with_warnings(*described + "\n", with_own_parameters(r, {}));
   co_return co_await out.send_json(200, body, http::json_headers::utf8_no_store);

@@ -3,6 +3,8 @@
 #include <memory>
 #include <utility>
 
+#include "oklog/base/query_problem.h"
+
 namespace oklog {
 namespace {
 
@@ -88,7 +90,7 @@ const std::string& message_without_key(const error& e) {
 error with_position_in_values(error e) {
   if (e.code != errc::invalid || error_position_of(e).key.empty()) return e;
   error_cause& cause = editable_cause(e);
-  if (cause.code.empty()) cause.code = causes::invalid_value;
+  if (cause.code.empty() || cause.code == invalid_query_cause) cause.code = causes::invalid_value;
   cause.values["key"] = cause.position.key;
   cause.values["reason"] = cause.position.reason;
   return e;

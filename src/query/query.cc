@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "oklog/base/error_cause.h"
+#include "oklog/base/query_problem.h"
 #include "oklog/base/text.h"
 #include "oklog/query/label_rules.h"
 #include "oklog/query/lists/inline_list.h"
@@ -169,8 +170,11 @@ result<> parse_range(const parameters& params, wall_time now, query& q) {
     q.to = ulid::highest(q.to.ms() + q.ahead_ms);
   }
   if (q.from <= q.to) return {};
-  return fail(errc::invalid, "'from' (" + format_ulid_time(q.from) + ") is later than 'to' (" +
-                                 format_ulid_time(q.to) + ")");
+  const std::string first = format_ulid_time(q.from);
+  const std::string last = format_ulid_time(q.to);
+  return with_query_problem(
+      fail(errc::invalid, "'from' (" + first + ") is later than 'to' (" + last + ")"), "range",
+      {{"from", first}, {"to", last}});
 }
 
 bool any_filled(const std::vector<std::string>& patterns) {
@@ -196,7 +200,7 @@ result<> parse_conditions(const parameters& params, bool ignore_escapes, query& 
     return {};
   }
   const auto search = parse_searches(searches);
-  if (!search) return at_parameter("search", search.error());
+  if (!search) return at_parameter("search", with_query_problem(search.error(), "size"));
   TRY_LET(search_setting setting, setting_of_search(params, q));
   setting.ignore_escapes = ignore_escapes;
   lowered_search lowered = lower_search(*search, setting);

@@ -2,6 +2,7 @@
 #include <optional>
 
 #include "oklog/base/date_text.h"
+#include "oklog/base/query_problem.h"
 #include "oklog/base/text.h"
 #include "oklog/query/query.h"
 #include "oklog/query/terminal.h"
@@ -61,9 +62,11 @@ result<bound> parse_bound(std::string_view name, std::string_view text, wall_tim
     const auto ns = clear ? unix_ns(*date) : std::nullopt;
     if (ns) return bound{std::nullopt, clamp_ms(*ns / ns_a_ms)};
   }
-  return fail(errc::invalid, "parsing '" + std::string(name) + "': " + excerpt(text) +
-                                 ": can't parse as ULID or RFC3339 time" + hint(text) +
-                                 ". You can also use a duration such as 5m, or now");
+  const std::string message = "parsing '" + std::string(name) + "': " + excerpt(text) +
+                              ": can't parse as ULID or RFC3339 time" + hint(text) +
+                              ". You can also use a duration such as 5m, or now";
+  return with_query_problem(fail(errc::invalid, message), "time",
+                            {{"name", std::string(name)}, {"time", excerpt(text)}});
 }
 
 }  // namespace

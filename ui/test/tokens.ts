@@ -33,14 +33,14 @@ export class Tokens {
     const entry = shown ? this.entries.get(shown) : others.find((e) => e && needs.includes(e.may));
     if (path === "/-/logout") return leave(res, "").end("OK\n") && false;
     if (this.guarded && !entry) {
-      const headers = { "WWW-Authenticate": 'Bearer realm="oklog"', "Content-Type": "text/plain" };
+      const headers = { "WWW-Authenticate": 'Bearer realm="oklog"', "Content-Type": "text/plain", "X-Oklog-Refusal": shown ? "token_unknown" : "token_missing" };
       res.writeHead(401, headers).end(shown ? "the token is not in the access file\n" : "a token is needed\n");
       return false;
     }
     const someTopics = entry?.topics && /^\/(standing|documents(?!\/(search|board)))/.test(path);
     if (entry && (!needs.includes(entry.may) || someTopics)) {
       const why = "your line of the access file does not allow this request, which requires the " + needs.join(", ") + " permission";
-      res.writeHead(403, { "Content-Type": "text/plain" }).end(why + "\n");
+      res.writeHead(403, { "Content-Type": "text/plain", "X-Oklog-Refusal": `needs_${needs[0]}` }).end(why + "\n");
       return false;
     }
     if (path !== "/-/login") return true;

@@ -13,6 +13,7 @@
 
 #include "oklog/base/ascii.h"
 #include "oklog/base/error_cause.h"
+#include "oklog/base/query_problem.h"
 #include "oklog/base/text.h"
 #include "oklog/query/csv_columns.h"
 #include "oklog/query/matcher.h"
@@ -66,8 +67,17 @@ constexpr std::array spelled_signs{
     spelled_sign{"<", sign::less},           spelled_sign{">", sign::greater},
 };
 
+// Keeps the cause of `why` if it has one, because that is more specific.
+error wrong_condition(std::string_view text, error why) {
+  if (!has_cause(why, invalid_query_cause)) why = with_query_problem(std::move(why), "condition");
+  error_cause cause = *why.cause;
+  cause.values["condition"] = excerpt(text);
+  return at_parameter("where",
+                      with_cause(fail(errc::invalid, excerpt(text) + ": " + why.what), cause));
+}
+
 error wrong_condition(std::string_view text, const std::string& why) {
-  return at_parameter("where", fail(errc::invalid, excerpt(text) + ": " + why));
+  return wrong_condition(text, fail(errc::invalid, why));
 }
 
 void drop_spaces(std::string_view& text) {
@@ -215,8 +225,9 @@ struct field_condition::parts {
     if (op > sign::match) {
       bound = quantity_of(value);  // The result points into `value`.
       if (bound) return {};
-      return fail(errc::invalid,
-                  "a number, a size (3KiB), a duration (250ms) or a level is required");
+      return with_query_problem(
+          fail(errc::invalid, "a number, a size (3KiB), a duration (250ms) or a level is required"),
+          "quantity");
     }
     if (op == sign::equal && !ignore_case) return {};
     const std::string pattern =
@@ -260,7 +271,7 @@ result<field_condition> field_condition::make(std::string_view text, bool ignore
   p->op = s->is;
   p->negated = s->negated;
   if (const auto taken = p->take_value(rest, ignore_case); !taken) {
-    return wrong_condition(text, taken.error().what);
+    return wrong_condition(text, taken.error());
   }
   p->find_needs(ignore_case);
   return field_condition(std::move(p));

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "oklog/base/error_cause.h"
+#include "oklog/base/query_problem.h"
 #include "oklog/base/text.h"
 #include "oklog/query/derived_labels.h"
 #include "oklog/query/search_filter.h"
@@ -81,8 +82,8 @@ search_state either_set(const search_state& a, const search_state& b) {
 result<where_clause> where_clause::make(const std::vector<std::string>& conditions,
                                         bool ignore_case, const extraction& extracted) {
   if (conditions.size() > conditions_max) {
-    return at_parameter("where", fail(errc::invalid, "at most " + std::to_string(conditions_max) +
-                                                         " conditions are allowed"));
+    const std::string why = "at most " + std::to_string(conditions_max) + " conditions are allowed";
+    return at_parameter("where", with_query_problem(fail(errc::invalid, why), "size"));
   }
   where_clause all;
   for (const std::string& text : conditions) {
@@ -100,8 +101,9 @@ result<where_clause> where_clause::make(const std::vector<std::string>& conditio
 
 result<> where_clause::set_search(std::shared_ptr<const search_filter> search) {
   if (conditions_.size() == conditions_max) {
-    return fail(errc::invalid, "at most " + std::to_string(conditions_max - 1) +
-                                   " conditions can be combined with this search");
+    const std::string why = "at most " + std::to_string(conditions_max - 1) +
+                            " conditions can be combined with this search";
+    return with_query_problem(fail(errc::invalid, why), "size");
   }
   for (std::size_t i = 0; i < search->size(); ++i) {
     const field_condition* const c = search->condition(i);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "oklog/base/find_bytes.h"
+#include "oklog/base/query_problem.h"
 #include "oklog/query/entry_list.h"
 #include "query/match/line_plan.h"
 #include "query/match/line_search.h"
@@ -32,14 +33,17 @@ result<> check_size(const texts& patterns, const match_options& options) {
     count += some->size();
     for (const std::string& pattern : *some) bytes += pattern.size();
   }
+  const auto too_large = [](const std::string& found, std::size_t most) {
+    return with_query_problem(
+        fail(errc::invalid, found + ", but at most " + std::to_string(most) + " are allowed"),
+        "size");
+  };
   if (count > patterns_max) {
-    return fail(errc::invalid, std::to_string(count) + " patterns given, but at most " +
-                                   std::to_string(patterns_max) + " are allowed");
+    return too_large(std::to_string(count) + " patterns given", patterns_max);
   }
   if (bytes <= pattern_bytes_max) return {};
-  return fail(errc::invalid, (count == 1 ? "the pattern has " : "the patterns have ") +
-                                 std::to_string(bytes) + " bytes, but at most " +
-                                 std::to_string(pattern_bytes_max) + " are allowed");
+  const std::string subject = count == 1 ? "the pattern has " : "the patterns have ";
+  return too_large(subject + std::to_string(bytes) + " bytes", pattern_bytes_max);
 }
 
 texts without_empty(texts patterns) {

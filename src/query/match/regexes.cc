@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/base/query_problem.h"
 #include "oklog/base/utf8.h"
 #include "oklog/query/pattern_list.h"
 #include "oklog/query/terminal.h"
@@ -304,11 +305,18 @@ std::string regex_size_problem(const std::string& pattern) {
 }
 
 error regex_error(const re2::RE2& re) {
-  return fail(errc::invalid, "compiling regex: " + regex_syntax_problem(re));
+  const re2::RE2::ErrorCode code = re.error_code();
+  if (code == re2::RE2::ErrorPatternTooLarge) return regex_too_large(re.pattern());
+  const char* const problem = code == re2::RE2::ErrorMissingParen     ? "regex_parenthesis"
+                              : code == re2::RE2::ErrorMissingBracket ? "regex_bracket"
+                                                                      : "regex_syntax";
+  return with_query_problem(fail(errc::invalid, "compiling regex: " + regex_syntax_problem(re)),
+                            problem, {{"part", excerpt(re.error_arg())}});
 }
 
 error regex_too_large(const std::string& pattern) {
-  return fail(errc::invalid, "compiling regex: " + regex_size_problem(pattern));
+  return with_query_problem(fail(errc::invalid, "compiling regex: " + regex_size_problem(pattern)),
+                            "regex_size");
 }
 
 }  // namespace oklog

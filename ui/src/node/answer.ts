@@ -3,9 +3,11 @@
 // orderly end out of a cut one, and passes on no trailers.
 
 import { text } from "../words/words.ts";
-import { askNode, askOnce, olderNode } from "./ask.ts";
+import { askNode, askOnce, olderNode, refusedAsOlder } from "./ask.ts";
+import { readRefusal } from "./documents.ts";
 import { lackOf } from "./login.ts";
 import { parseLine, type Coverage, type LogRecord } from "./record.ts";
+import type { Notice } from "./said.ts";
 
 export type Outcome =
   | { kind: "done" }
@@ -18,6 +20,7 @@ export interface Refused {
   kind: "refused";
   status: number;
   reason: string; // in the node's words; empty where a proxy has answered in its place
+  cause?: Notice; // The reason with its code and values, if the node sent a code.
   waitS: number; // before asking again makes sense
   signIn?: boolean; // it would answer somebody else
 }
@@ -58,14 +61,6 @@ const sliceMs = 10; // work at most so long before the page may draw and react
 export const silence = { tickMs: 5000, ticks: 12 };
 const lateMs = 10_000;
 
-// It has answered another question than was asked.
-const tooOld: Refused = {
-  kind: "refused",
-  status: 400,
-  reason: olderNode.where,
-  waitS: 0,
-};
-
 type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
 export async function readAnswer(
@@ -86,7 +81,7 @@ export async function readAnswer(
   }
   try {
     if (response.status !== 200 || !response.body) return await refusalOf(response);
-    if (/[?&]where=/.test(url) && !response.headers.has("X-Oklog-Where")) return tooOld;
+    if (/[?&]where=/.test(url) && !response.headers.has("X-Oklog-Where")) return await refusalOf(refusedAsOlder(olderNode.where));
     sink.begin(headOf(response.headers));
     // Older nodes are silent for as long as a search finds nothing.
     const pulse = live || response.headers.get("X-Oklog-Last-Line") === "summary";
@@ -119,12 +114,14 @@ function headOf(headers: Headers): Head {
 
 async function refusalOf(response: Response): Promise<Refused> {
   const ofNode = !(response.headers.get("Content-Type") ?? "").includes("html");
-  const lacks = await lackOf(response);
+  const lacks = lackOf(response);
   const body = (await response.text()).trim().slice(0, reasonCharsMax);
+  const cause = readRefusal(response, body);
   return {
     kind: "refused",
     status: response.status,
     reason: ofNode ? body : "",
+    ...(cause.code && { cause }),
     waitS: Number(response.headers.get("Retry-After")) || 0,
     ...(lacks && { signIn: true }),
   };

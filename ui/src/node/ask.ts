@@ -24,20 +24,22 @@ export const olderNode = {
   sort: text("This node runs an older version that does not support sorting by a field."),
 };
 
+export const refusedAsOlder = (reason: string): Response => new Response(reason, { status: 400, headers: { "X-Oklog-Refusal": "older_node" } });
+
 // Fetches a URL, but returns an error response if the node ignored `search`, because the result would be unfiltered.
 async function fetchChecked(url: string, init: RequestInit): Promise<Response> {
   const response = await fetchInSession(url, init);
-  if (response.status === 404 && url.includes("/store/sorted?")) return new Response(olderNode.sort, { status: 400 });
+  if (response.status === 404 && url.includes("/store/sorted?")) return refusedAsOlder(olderNode.sort);
   const hasSearch = /\/store\/(?!search\?)\w+\?(.*&)?search=/.test(url);
   if (!response.ok || !hasSearch || response.headers.has("X-Oklog-Search")) return response;
   void response.body?.cancel().catch(() => {});
-  return new Response(olderNode.search, { status: 400 });
+  return refusedAsOlder(olderNode.search);
 }
 
 export async function askNode(url: string, init: RequestInit): Promise<Response> {
   for (;;) {
     const response = await askOnce(url, init);
-    if (!(await lackOf(response))) return response;
+    if (!lackOf(response)) return response;
     await untilSignedIn(init.signal);
     init.signal?.throwIfAborted();
   }
@@ -47,7 +49,7 @@ export async function askNode(url: string, init: RequestInit): Promise<Response>
 export async function askOnce(url: string, init: RequestInit): Promise<Response> {
   const before = signIns;
   const response = await fetchChecked(url, init);
-  const lacks = await lackOf(response);
+  const lacks = lackOf(response);
   // The user may have signed in while the request was in flight.
   if (lacks && before === signIns) lacking.value = lacks;
   return response;

@@ -91,7 +91,7 @@ export async function sendChange<K extends DocumentKind = Kind>(
     const response = await fetchInSession(url, { ...how, headers, signal: how.signal ?? AbortSignal.timeout(timeoutMs), cache: "no-store" });
     if (response.ok) changeWarning.value = { sentence: response.headers.get("X-Oklog-Warning") ?? "" };
     if (response.ok) return { kind: "done", is: read(parseJson(await response.text())) };
-    if (token !== undefined && (await lackOf(response))) return { kind: "token", shown: token !== "" };
+    if (token !== undefined && lackOf(response)) return { kind: "token", shown: token !== "" };
     // The cookie for a token is read-only, so writes need a token. A 403 with a problem+json body rejects the
     // document itself, not the credentials.
     const forbidden = response.status === 403 && response.headers.get("Content-Type") !== problemJson;

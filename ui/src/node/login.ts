@@ -14,24 +14,17 @@ export interface Guest {
 export type Lack = "token" | "right"; // Either the user has no valid "token", or the token lacks a permission ("right").
 
 // Returns undefined unless the node itself denied access, because signing in does not help if a proxy denied it.
-export async function lackOf(response: Response): Promise<Lack | undefined> {
+export function lackOf(response: Response): Lack | undefined {
   if (response.status === 401) {
     const wants = response.headers.get("WWW-Authenticate") ?? "";
     return wants.includes('realm="oklog"') ? "token" : undefined;
   }
   if (response.status !== 403) return undefined;
-  return (await refusalCode(response)).startsWith("needs_") ? "right" : undefined;
+  return refusalCode(response).startsWith("needs_") ? "right" : undefined;
 }
 
-// Returns a code from src/node/access/refusals.h, or "". Older nodes send no code, so their message text is matched.
-export async function refusalCode(response: Response): Promise<string> {
-  const code = response.headers.get("X-Oklog-Refusal");
-  if (code) return code;
-  const sentence = await response.clone().text();
-  if (sentence.startsWith("your line of the access file")) return "needs_";
-  if (sentence.includes("expired")) return "token_expired";
-  return sentence.includes("not all of one") ? "token_malformed" : "";
-}
+// Returns a code from src/node/access/refusals.h, or "".
+const refusalCode = (response: Response) => response.headers.get("X-Oklog-Refusal") ?? "";
 
 // Returns the current user, or undefined if the node requires no token or the user is not signed in.
 export async function whoAsks(): Promise<Guest | undefined> {
@@ -59,7 +52,7 @@ export async function showToken(token: string): Promise<Guest | string> {
   } catch {
     return "Cannot connect to the node. Check that it is running.";
   }
-  if (!response.ok) return whyNot(response.status, await refusalCode(response));
+  if (!response.ok) return whyNot(response.status, refusalCode(response));
   const guest = readGuest(await response.json());
   if (guest?.may === "watch") return "This token can view the cluster status, but not lines.";
   const kept = await whoAsks();

@@ -1,6 +1,7 @@
 // A record as the page keeps it, and how one line of the node's NDJSON becomes one.
 
 import { asText, count, entries, isObject, list, parseJson, part, text, time } from "./json.ts";
+import type { Notice } from "./said.ts";
 import { sourcesOf, type Sources } from "./sources.ts";
 
 export interface LogRecord {
@@ -34,6 +35,7 @@ export interface Coverage {
   recoverable?: boolean; // True if some of `givenUp` describes lines that still exist, such as an archive that was not adopted.
   dropRules?: string[]; // that bear on its range and topics, as sentences
   dropDurations?: Record<string, number>; // For each of these sentences whose rule has ended, how long it applied (ms).
+  coded?: ReadonlyMap<string, Notice>; // The sentences in `missing` and `givenUp` for which the node sent details.
   since?: number; // complete from here on (ms): older records are past their retention
   cutBySize?: boolean; // they were deleted early instead, by a store's size limit
   onDisksSince?: number; // older records are only in a bucket (ms)
@@ -89,6 +91,11 @@ function lineOf(j: unknown): unknown {
   }
 }
 
+function codedGaps(sentences: readonly string[], details: readonly unknown[]): Notice[] {
+  const valuesOf = (index: number) => Object.fromEntries(Object.entries(details[index] ?? {}).map(([name, value]) => [name, asText(value)]));
+  return sentences.slice(0, details.length).map((sentence, index) => ({ text: sentence, code: "gap", values: valuesOf(index) }));
+}
+
 export function readCoverage(j: unknown): Coverage {
   const [all, since, sources] = [list(j, "given_up").map(asText), time(j, "since"), sourcesOf(part(j, "sources"))];
   const coverage: Coverage = { state: text(j, "coverage"), missing: list(j, "missing").map(asText) };
@@ -105,6 +112,8 @@ export function readCoverage(j: unknown): Coverage {
     coverage.dropDurations = Object.fromEntries(durations.filter(([, ms]) => ms > 0));
   }
   if (givenUp.length > 0) coverage.givenUp = givenUp;
+  const coded = [...codedGaps(coverage.missing, list(j, "missing_details")), ...codedGaps(all, details)];
+  if (coded.length > 0) coverage.coded = new Map(coded.map((gap) => [gap.text, gap]));
   if (details.some((detail) => text(detail, "kind") === "unreadable")) coverage.recoverable = true;
   if (!Number.isNaN(since)) coverage.since = since;
   if (part(j, "cut_by_size") === true) coverage.cutBySize = true;

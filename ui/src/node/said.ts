@@ -1,5 +1,5 @@
-// Converts node messages from English and UTC to the user's language and time zone. Notices are translated by code. A
-// message without a code is matched against known English text, and is shown unchanged if nothing matches.
+// Converts node messages from English and UTC to the user's language and time zone. Errors and notices are translated
+// by their codes, and stay in English if they have none. Only a few notes and amounts are recognized by their wording.
 
 import { effect, signal } from "@preact/signals";
 import { dateAndTime } from "../search/clock.ts";
@@ -50,8 +50,8 @@ function localized(sentence: string): string {
 function translatedNotice({ text, code = "", values = {}, node }: Notice): string {
   const all = translations();
   if (!all) return node ? `${node}: ${text}` : text;
-  const template = [all.noticesZh, all.refusalsZh, all.reasonsZh, all.warningsZh].find((byCode) => Object.keys(byCode).includes(code))?.[code];
-  const sentence = template ? filled(all.extended(template, code, values), values) : translated(text);
+  const template = all.templateFor(code, values);
+  const sentence = template ? filled(template, { text, ...values }) : translated(text);
   return node ? `${node}：${sentence}` : sentence;
 }
 

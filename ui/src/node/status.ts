@@ -194,9 +194,8 @@ export const urgentCodes = [
 ];
 export const selfHealingCodes = ["repairing", "verifying_replicas", "replacing_copies", "segments_damaged"];
 
-function urgency({ text, code }: Notice): number {
-  if (code) return urgentCodes.includes(code) ? 0 : selfHealingCodes.includes(code) ? 2 : 1;
-  return /start it again/.test(text) ? 0 : /by themselves|being replaced/.test(text) ? 2 : 1;
+function urgency({ code = "" }: Notice): number {
+  return urgentCodes.includes(code) ? 0 : selfHealingCodes.includes(code) ? 2 : 1;
 }
 
 function lack(coverage: string): string {
@@ -204,7 +203,8 @@ function lack(coverage: string): string {
 }
 
 function unheard({ name, silent }: NodeState): Notice {
-  return { text: `node ${shortId(name)} did not respond: ${silent}. If it is down, restart it` };
+  const id = shortId(name);
+  return { text: `node ${id} did not respond: ${silent}. If it is down, restart it`, code: "node_silent", values: { id, reason: silent } };
 }
 
 // Merges duplicate notices. If only one of several nodes reports a notice, the notice is labelled with that node.

@@ -18,6 +18,7 @@ export interface Notice {
   level: Severity;
   text: string;
   details?: readonly string[];
+  coded?: Coverage["coded"]; // The codes of the details that have one.
   action?: { text: string; act: () => void };
   partial?: boolean; // If true, lines may be missing from the result, so the user cannot dismiss the notice.
   causes?: readonly string[]; // Identifies a notice that many searches repeat, so that it stays dismissed.
@@ -75,15 +76,15 @@ export function sayCoverage(c: Coverage, asked: number): void {
   if (gone.length === 0) hideNotice("given-up");
   else {
     const text = c.recoverable ? t("Some lines in this time range may be missing:") : t("Some lines in this time range may be permanently lost:");
-    showNotice({ about: "given-up", level: "warning", text, details: gone, causes: gone });
+    showNotice({ about: "given-up", level: "warning", text, details: gone, coded: c.coded, causes: gone });
   }
   if (c.unreachable && c.state !== "partial") {
     const text = t("The result has all replicated lines, but an unreachable node may hold more.");
-    return showNotice({ about: "coverage", level: "warning", text, details: c.unreachable, causes: [text, ...c.unreachable] });
+    return showNotice({ about: "coverage", level: "warning", text, details: c.unreachable, coded: c.coded, causes: [text, ...c.unreachable] });
   }
   if (c.state === "full") return hideNotice("coverage");
   const [level, text] = ofState(c.state);
-  showNotice({ about: "coverage", level, text, details: c.missing, partial: level === "error", causes: [text, ...c.missing] });
+  showNotice({ about: "coverage", level, text, details: c.missing, coded: c.coded, partial: level === "error", causes: [text, ...c.missing] });
 }
 
 function ofState(state: string): [Severity, string] {
@@ -149,8 +150,8 @@ function wordsFor(o: Outcome): string {
   return "";
 }
 
-function refusal({ status, reason }: Refused): string {
-  if (reason) return ownWords(status, reason) ?? t("The search failed: {reason} (HTTP {status})", { reason: said(reason), status });
+function refusal({ status, reason, cause = { text: reason } }: Refused): string {
+  if (reason) return ownWords(status, cause) ?? t("The search failed: {reason} (HTTP {status})", { reason: said(cause), status });
   if (status >= 502 && status <= 504)
     return t("The proxy cannot reach the node (HTTP {status}). Check that the node is running.", { status });
   if (status === 401 || status === 403)

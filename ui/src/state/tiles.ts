@@ -77,6 +77,6 @@ export async function loadLines(url: string, stale: AbortSignal): Promise<Counte
   let coverage: Coverage | undefined;
   let warning: string | undefined;
   const end = await readAnswer(url, stale, { ...collectInto(value), begin: (head) => (warning = head.warning), coverage: (c) => (coverage = c) });
-  if (end.kind === "refused") return { state: "refused", why: { text: end.reason || `HTTP ${end.status}` } };
+  if (end.kind === "refused") return { state: "refused", why: end.cause ?? { text: end.reason || `HTTP ${end.status}` } };
   return end.kind === "done" ? { state: "done", value, coverage, ...(warning && { warning }) } : { state: "broken" };
 }

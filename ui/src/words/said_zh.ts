@@ -282,6 +282,33 @@ export const noticesZh: Record<string, string> = {
 
 // These errors for rejected changes are keyed by the codes in include/oklog/{http,fleet}/refusals.h.
 export const refusalsZh: Record<string, string> = {
+  token_missing: "需要令牌",
+  token_unknown: "令牌不在访问文件中",
+  token_malformed: "这不是令牌，或令牌不完整：请用 oklog token 创建",
+  no_sign_on: "此节点未启用单点登录：启动时没有 -oidc.issuer",
+  token_too_long: "令牌超过 16 KiB：请让签发方少列一些组",
+  token_algorithm: "令牌未使用标准的 RS256 或 ES256 签名",
+  token_issuer: "令牌的签发方与 -oidc.issuer 不符",
+  token_audience: "令牌的受众与 -oidc.audience 不符",
+  token_early: "令牌尚未生效：请核对节点与签发方的时钟",
+  token_signature: "令牌不是由签发方的已知密钥签名的",
+  needs_group: "令牌中的组都不在访问文件中",
+  needs_groups_claim: "你的令牌未列出任何组：请让签发方添加，或更正 -oidc.groups-claim",
+  needs_fewer_groups: "你所在的组过多，签发方未将其写入令牌：请让其只列出分配给此应用的组",
+  session_expired: "会话需要续期。请打开网页界面后重试",
+  session_ended: "会话已结束。请重新登录",
+  page_needs_header: "使用会话 Cookie 进行修改时，需要 Origin 和 X-Oklog-Csrf 请求头",
+  token_expired: "令牌已过期",
+  too_many_attempts: "令牌错误，且尝试次数过多：请等待一分钟",
+  needs_watch: "权限不足：需要 watch、read 或 admin",
+  needs_read: "权限不足：需要 read 或 admin",
+  needs_alert: "权限不足：需要 alert 或 admin",
+  needs_write: "权限不足：需要 write 或 admin",
+  needs_admin: "权限不足：需要 admin",
+  nodes_only: "仅集群节点和持有令牌的管理员可以执行此操作",
+  page_needs_token: "通过网页修改需要令牌",
+  clock_skew: "两个节点的时钟相差超过 10 分钟：请校正不准的时钟",
+  body_not_signed: "请求正文与节点的签名不符",
   page_needs_known_host: "仅当页面通过 IP 地址、localhost 或 -api.host 中的名称打开时，才能在此修改",
   search_needs_upgrade: "节点 {node} 的版本较旧，会把此搜索当作匹配所有行：请先升级所有节点，或只用词语和条件，不用括号和冒号",
   invalid_tag: "{member}：“{tag}”不是有效的标签：最多 64 个字母、数字和 _ . : / -，以字母或数字开头",
@@ -304,242 +331,24 @@ export const refusalsZh: Record<string, string> = {
   saved_needs_upgrade: "历史版本已满：所有节点升级后才能再修改搜索和仪表盘",
 };
 
-// These translations are looked up by the English text. They cover sentences that come without a code, including the
-// wording of older nodes in the same cluster. The first match is used, so put the more specific pattern first.
+// These notes and amounts have no code, so they are looked up by their English text. Do not add errors here, but give
+// them a code. The first match is used, so put the more specific pattern first.
 export const saidZh: Record<string, string> = {
-  "node {node} runs an older version that does not support {feature}. Upgrade all nodes first": "节点 {node} 版本较旧，不支持{feature}。请先升级所有节点",
-  "shares, -min-lines or working hours in alerts": "告警中的占比、最少行数或工作时段",
   "{share}% ({n} of {all})": "{share}%（{all} 行中的 {n} 行）",
   "your permissions do not include the topic {topic}, so it was not searched": "你的权限不包含主题 {topic}，因此未搜索该主题",
   "your permissions do not include the topics {topics} and others, so they were not searched": "你的权限不包含 {topics} 等主题，因此未搜索这些主题",
   "your permissions do not include the topics {topics}, so they were not searched": "你的权限不包含主题 {topics}，因此未搜索这些主题",
   "your permissions do not include some topics that this query selects, so they were not searched": "你的权限不包含此查询选择的部分主题，因此未搜索这些主题",
-  "sorting by a field": "按字段排序",
-  "conditions in calculations": "计算中的条件",
   "the drop rule {name} has been dropping lines since {from}: {flags}": "丢弃规则 {name} 自 {from} 起生效：{flags}",
-  "the drop rule {name} has taken lines since {from}: {flags}": "丢弃规则 {name} 自 {from} 起生效：{flags}",
-  "the drop rule {name} dropped lines from {from} to {to}: {flags}":
-    "丢弃规则 {name} 在 {from} 至 {to} 生效：{flags}",
-  "the drop rule {name} took lines from {from} to {to}: {flags}": "丢弃规则 {name} 在 {from} 至 {to} 生效：{flags}",
+  "the drop rule {name} dropped lines from {from} to {to}: {flags}": "丢弃规则 {name} 在 {from} 至 {to} 生效：{flags}",
   "the drop rules that apply include {names}": "生效的丢弃规则包括 {names}",
-  "query results may be incomplete: {who}": "查询结果可能不完整：{who}",
-  "query results are complete without {who}": "查询结果仍完整，但缺少{who}",
-  "node {id} did not respond: ask an admin to check it": "节点 {id} 未响应；请让管理员检查",
-  "node {id} did not respond: {why}. If it is down, restart it": "节点 {id} 未响应：{why}；如已停止，请重新启动",
-  "nothing is consumed: {alive} accepts copies, {wanted} are wanted, and {advice}":
-    "日志暂未入库：{alive}可接收副本，需要 {wanted} 个；接收节点会保留收到的日志。请启动缺少的存储节点，或添加新节点。若只想保留单个存储节点，请设置 -store.segment-replication-factor 1",
-  "nothing is consumed: {alive} accept copies, {wanted} are wanted, and {advice}":
-    "日志暂未入库：{alive}可接收副本，需要 {wanted} 个；接收节点会保留收到的日志。请启动缺少的存储节点，或添加新节点。若只想保留单个存储节点，请设置 -store.segment-replication-factor 1",
   "{n} store": "{n} 个存储节点",
   "{n} stores": "{n} 个存储节点",
-  "{id} at {api} is dead: start it again; only if its disk is gone for good, run {command}":
-    "{id}（{api}）已离线：请重新启动；仅当其磁盘已彻底损坏时，才运行 {command}",
-  "{id} at {api} was stopped before others had all that it took: start it again; only if its disk is gone for good, run {command}":
-    "{id}（{api}）在交出全部日志前已停止：请重新启动；仅当其磁盘已彻底损坏时，才运行 {command}",
-  "{id} at {api} was not heard for a day, or since this node started: start it again; only if its disk is gone for good, run {command}":
-    "{id}（{api}）一天以来（或自本节点启动以来）没有消息：请重新启动；仅当其磁盘已彻底损坏时，才运行 {command}",
-  "{id} at {api} was stopped: start it again, or, if it is not coming back, run {command}, and the copies that it held are replaced at once":
-    "{id}（{api}）已停止：请重新启动；如不再恢复，请运行 {command}，其副本会立即在其他节点上重建",
-  "the copies that {id} held are being replaced on the other stores; it is reported as missing until that is done":
-    "{id} 的副本正在其他存储节点上重建；完成之前它会显示为缺失",
-  "the copies that {id} held cannot be replaced, because {n} running and {wanted} copies are wanted: {advice}":
-    "{id} 的副本无法重建：运行中的存储节点不足 {wanted} 个。请添加存储节点",
-  "{id} may have held the only copy of some records, since {n} gone: start it again; only if its disk is gone for good, run {command}":
-    "{id} 可能存有部分日志的唯一副本：请重新启动；仅当其磁盘已彻底损坏时，才运行 {command}",
-  "{n} member does not answer": "{n} 个节点未响应",
-  "{n} members do not answer": "{n} 个节点未响应",
-  "{n} partition has fewer copies than wanted, the oldest from {time}; they are made by themselves, {rest}":
-    "{n} 个分区副本不足，最早的始于 {time}；副本会自动补齐",
-  "{n} partitions have fewer copies than wanted, the oldest from {time}; they are made by themselves, {rest}":
-    "{n} 个分区副本不足，最早的始于 {time}；副本会自动补齐",
-  "{n} partition has fewer copies than wanted, the oldest from {time}": "{n} 个分区副本不足，最早的始于 {time}",
-  "{n} partitions have fewer copies than wanted, the oldest from {time}": "{n} 个分区副本不足，最早的始于 {time}",
-  "the disk of {path} will be full in {time} at the current rate; make room, or keep less (-store.segment-retain)":
-    "按当前速度，{path} 所在磁盘将在 {time}后写满；请腾出空间，或缩短保留期限（`oklog keep`、-store.segment-retain）",
-  "the disk of {path} is nearly full: {free} bytes are free, but {reserve} must be kept in reserve":
-    "{path} 所在磁盘即将写满：剩余 {free} 字节，其中 {reserve} 字节为预留空间",
-  "the disk of {path} is nearly full: {free} bytes are free, {reserve} are kept in reserve":
-    "{path} 所在磁盘即将写满：剩余 {free} 字节，其中 {reserve} 字节为预留空间",
-  "the ingester of {id} has room for {time} at the current rate": "按当前速度，{id} 的接收空间还能维持 {time}",
   "{n} minute": "{n} 分钟",
   "{n} minutes": "{n} 分钟",
   "{n} hour": "{n} 小时",
   "{n} hours": "{n} 小时",
-  "the store's trash holds {n} MiB until -store.segment-purge is over; deleting *.trashed and *.released in {path} makes room at once":
-    "回收区占用 {n} MiB，到 -store.segment-purge 期满后释放；删除 {path} 中的 *.trashed 和 *.released 可立即腾出空间",
-  "cannot write to {path}: {why}": "无法写入 {path}：{why}",
-  "free up disk space": "请腾出磁盘空间",
-  "make room on the disk": "请腾出磁盘空间",
-  "the disk refuses what the ingester writes, and it keeps trying; {advice}":
-    "磁盘拒绝写入，节点正在重试；请先修复磁盘再重启节点，因为部分日志可能只在内存中",
-  "{n} segment of the ingester's queue cannot be read in full (its log names them); look into {path}, and delete {rest}":
-    "接收队列中有 {n} 个文件无法完整读取（名称见节点日志）；请查看 {path}，处理完后删除其中的文件",
-  "{n} segments of the ingester's queue cannot be read in full (its log names them); look into {path}, and delete {rest}":
-    "接收队列中有 {n} 个文件无法完整读取（名称见节点日志）；请查看 {path}，处理完后删除其中的文件",
-  "{n} segment is damaged; {rest}": "{n} 个数据文件已损坏；其他节点上有副本的会自动替换，仍可读取的部分会保留到期满",
-  "{n} segments are damaged; {rest}": "{n} 个数据文件已损坏；其他节点上有副本的会自动替换，仍可读取的部分会保留到期满",
-  "{n} file of the store could not be read when the node started (its log names them); {rest}":
-    "节点启动时有 {n} 个数据文件无法读取（名称见节点日志）；请修复磁盘，然后重启节点",
-  "{n} files of the store could not be read when the node started (its log names them); {rest}":
-    "节点启动时有 {n} 个数据文件无法读取（名称见节点日志）；请修复磁盘，然后重启节点",
-  "{n} segment file of the store disappeared while the node was stopped (its answers name them); stop the node, put them back into {path} and start it again, or, if they are lost, delete {file}":
-    "节点停止期间有 {n} 个数据文件消失；请停止节点，将文件放回 {path} 后再启动；如已丢失，请删除 {file}",
-  "{n} segment files of the store disappeared while the node was stopped (its answers name them); stop the node, put them back into {path} and start it again, or, if they are lost, delete {file}":
-    "节点停止期间有 {n} 个数据文件消失；请停止节点，将文件放回 {path} 后再启动；如已丢失，请删除 {file}",
-  "{n} damaged file is in {path}, and it is not known yet what it held; {rest}":
-    "{path} 中有 {n} 个损坏的文件，内容尚不清楚；正在向其他存储节点查询",
-  "{n} damaged files are in {path}, and it is not known yet what they held; {rest}":
-    "{path} 中有 {n} 个损坏的文件，内容尚不清楚；正在向其他存储节点查询",
-  "the clock has jumped, so nothing is deleted for its age or size for another {time}; if the clock is right, stop the node, delete {file}, and start it again":
-    "系统时钟发生跳变，{time}内不会按期限或大小删除日志；如时钟正确，请停止节点，删除 {file}，再重新启动",
-  "the store is being drained, with {n} left to hand over; {command} puts it back into service":
-    "存储节点正在排空；运行 {command} 可恢复使用",
-  "the store is drained: it holds nothing, and can be stopped; {command} puts it back into service":
-    "存储节点已排空，可以停止；运行 {command} 可恢复使用",
-  "there is one copy of everything, because this is the only store; {n} are made once there are {m} stores":
-    "只有一个存储节点，因此所有日志只有一份副本；有 {m} 个存储节点后会保留 {n} 份",
-  "stores are set to different numbers of copies ({numbers}), and the largest applies; {advice}":
-    "各存储节点设置的副本数不同（{numbers}），以最大值为准；请将 -store.segment-replication-factor 设为一致",
-  "the clock of store {id} is {time} ahead of that of {other}; one of the two is wrong":
-    "存储节点 {id} 的时钟比 {other} 快 {time}；其中一个不准",
-  "the clock of store {id} is {time} behind that of {other}; one of the two is wrong":
-    "存储节点 {id} 的时钟比 {other} 慢 {time}；其中一个不准",
-  "this node's clock differs by {time} from the other nodes' clocks, {rest}":
-    "本节点的时钟与其他节点相差 {time}，日志改用其他节点的时间；请校正时钟",
-  "its clock differs by {time} from the other nodes' clocks": "其时钟与其他节点相差 {time}",
-  "the node is shutting down": "节点正在停止",
-  "the node is starting": "节点正在启动",
-  "ingeststore {id} at {api}: {why}": "节点 {id}（{api}）：{why}",
-  "store {id} at {api}: {why}": "存储节点 {id}（{api}）：{why}",
-  "ingester {id} at {api}: {why}": "接收节点 {id}（{api}）：{why}",
-  "node {id} at {api} {why}": "节点 {id}（{api}）：{why}",
-  "store {id} at {api} {why}": "存储节点 {id}（{api}）：{why}",
-  "ingester {id} at {api} {why}": "接收节点 {id}（{api}）：{why}",
-  "{why}, so lines that it received {range} may be missing": "{why}；可能缺少它在 {range} 接收的日志",
-  "{why}. Lines that it received {range} may be missing": "{why}；可能缺少它在 {range} 接收的日志",
-  "between {first} and {last}": "{first} 至 {last}",
-  "after {first}": "{first} 之后",
-  "up to {last}": "{last} 之前",
-  "{why}: what it took from {first} to {last} may be missing":
-    "{why}；可能缺少它在 {first} 至 {last} 接收的日志",
-  "{why}: what it took until {last} may be missing": "{why}；可能缺少它在 {last} 之前接收的日志",
-  "has been down since {time}": "自 {time} 起离线",
-  "dead since {time}": "自 {time} 起离线",
-  "left the cluster at {time}": "于 {time} 退出",
-  "left {time}": "于 {time} 退出",
-  "away since {time}": "自 {time} 起离线",
-  "has not been seen for a day, or since this node started": "一天以来（或自本节点启动以来）没有消息",
-  "not heard of for a day, or since this node started": "一天以来（或自本节点启动以来）没有消息",
-  "was not queried": "未被查询",
-  "was not asked": "未被查询",
-  "connect to {address}: timed out after {time}": "连接 {address} 超时（{time}）",
-  "connect to {address}: no answer within {time}": "连接 {address} 超时（{time}）",
-  "connect to {address}: Connection refused": "{address} 拒绝连接",
-  "connect to {address}: {why}": "无法连接 {address}：{why}",
-  "{what}: timed out after {time}": "{time} 内没有响应（{what}）",
-  "{what}: no answer within {time}": "{time} 内没有响应（{what}）",
-  "ingester {address} cannot be reached{rest}": "无法连接接收节点 {address}：恢复后会补上它的日志",
-  "the file is missing for segment {name}": "数据文件 {name} 已丢失",
-  "segment {name}; its file is gone": "数据文件 {name} 已丢失",
-  "{n} more segment files are missing": "另有 {n} 个数据文件已丢失",
-  "{n} more segments whose files are gone": "另有 {n} 个数据文件已丢失",
-  "part of segment {name} cannot be read because it is damaged ({why})": "数据文件 {name} 的一部分已损坏（{why}）",
-  "some of segment {name}; it is damaged ({why})": "数据文件 {name} 的一部分已损坏（{why}）",
-  "parts of {n} more segments cannot be read because they are damaged": "另有 {n} 个数据文件部分损坏",
-  "some of {n} more damaged segments": "另有 {n} 个数据文件部分损坏",
-  "{n} of the store's files could not be read at startup": "启动时有 {n} 个数据文件无法读取",
-  "{n} files of the store could not be read when it was started": "启动时有 {n} 个数据文件无法读取",
-  "{n} damaged files {are} in the store's quarantine": "隔离区中有 {n} 个损坏的文件",
-  "two nodes have the same ID because {rest}": "另一节点因目录被复制而有相同的标识：只会查询其中一个",
-  "another node has the same id, of a copied directory: only one of them is asked":
-    "另一节点因目录被复制而有相同的标识：只会查询其中一个",
-  "this node's store has not been admitted {rest}": "本节点的存储尚未加入集群：它可能不认识所有其他节点",
-  "this node's store is not admitted yet: it may not know all others":
-    "本节点的存储尚未加入集群：它可能不认识所有其他节点",
-  "this node has not discovered all other nodes yet, {rest}": "本节点尚未认识所有其他节点；新集群需要等待半分钟",
-  "this node does not know all others yet; a new cluster listens for half a minute":
-    "本节点尚未认识所有其他节点；新集群需要等待半分钟",
-  "a browser can make changes only if it connects to this node by IP address, as localhost, or by a name listed in -api.host":
-    "仅当页面通过 IP 地址、localhost 或 -api.host 中的名称打开时，才能在此修改",
-  "node {id} at {api} did not return its list of agents: {why}": "节点 {id}（{api}）未提供其采集端：{why}",
-  "node {id} at {api} does not say which agents it has heard: {why}": "节点 {id}（{api}）未提供其采集端：{why}",
-  "-fleet.allow on this machine does not allow {what}. It allows: {rest}":
-    "该机器不允许采集 {what}，仅允许：{rest}（-fleet.allow）",
-  "this machine's owner does not allow {what}, only: {rest} (-fleet.allow)":
-    "该机器不允许采集 {what}，仅允许：{rest}（-fleet.allow）",
-  "the agent crashed while {what} and others{rest}": "采集端在尝试新配置时崩溃：正在逐个重试",
-  "the share of agents cannot grow while version {version} does not work on some of those that have it ({who}): {advice}":
-    "版本 {version} 在部分机器上无法运行（{who}），不能扩大范围：请先保存可运行的版本，或移除这些机器",
-  "tags: {tag} is no tag; {rest}": "{tag} 不是有效的标签：最多 64 个字母、数字和 _ . : / -，以字母或数字开头",
-  "hosts: {host} is no host; {rest}": "{host} 不是有效的主机，应为 web1 或 db* 之类的名称",
-  "{path}: Permission denied": "{path}：权限不足",
-  "a token is needed": "需要令牌",
-  "the value sent is not a token, or not all of one. Check that you copied it completely, or create a token with \"oklog token\"":
-    "这不是令牌，或令牌不完整：请用 oklog token 创建",
-  "this is not a token, or not all of one: create one with \"oklog token\"": "这不是令牌，或令牌不完整：请用 oklog token 创建",
-  "there have been too many attempts with this invalid token. Wait a minute before you try again":
-    "令牌错误，且尝试次数过多：请等待一分钟",
-  "too many attempts with this invalid token: wait a minute": "令牌错误，且尝试次数过多：请等待一分钟",
-  "your line of the access file does not allow this request, which requires the watch, read or admin permission":
-    "权限不足：需要 watch、read 或 admin",
-  "your line of the access file does not allow this request, which requires the read or admin permission":
-    "权限不足：需要 read 或 admin",
-  "your line of the access file does not allow this request, which requires the alert or admin permission":
-    "权限不足：需要 alert 或 admin",
-  "your line of the access file does not allow this request, which requires the write or admin permission":
-    "权限不足：需要 write 或 admin",
-  "your line of the access file does not allow this: it needs write or admin": "权限不足：需要 write 或 admin",
-  "your line of the access file does not allow this request, which requires the admin permission":
-    "权限不足：需要 admin",
-  "only nodes of the cluster and admins with a token may make this request": "仅集群节点和持有令牌的管理员可以执行此操作",
-  "a token is required to make changes from a browser": "通过网页修改需要令牌",
-  "the clocks of these two nodes are more than 10 minutes apart. Correct the clock that is wrong":
-    "两个节点的时钟相差超过 10 分钟：请校正不准的时钟",
-  "the clocks of these two nodes are over 10 minutes apart: correct the one that is wrong": "两个节点的时钟相差超过 10 分钟：请校正不准的时钟",
-  "the request body does not match the node's signature": "请求正文与节点的签名不符",
-  "the request body does not match the node's proof": "请求正文与节点的签名不符",
-  "the access file does not admit this client. {advice}": "访问文件中没有允许它的行：此端口的客户端需要带 from: 或 cert: 的行",
-  "no line of the access file lets it in: clients of this port need one with from: or cert:":
-    "访问文件中没有允许它的行：此端口的客户端需要带 from: 或 cert: 的行",
-  "the token is not in the access file": "令牌不在访问文件中",
-  "single sign-on is not enabled on this node, because it was started without -oidc.issuer":
-    "此节点未启用单点登录：启动时没有 -oidc.issuer",
-  "this node has no sign-on: it was started without -oidc.issuer": "此节点未启用单点登录：启动时没有 -oidc.issuer",
-  "the token is longer than 16 KiB. Configure its issuer to include fewer groups": "令牌超过 16 KiB：请让签发方少列一些组",
-  "the token is longer than 16 KiB: have its issuer list fewer groups": "令牌超过 16 KiB：请让签发方少列一些组",
-  "the token is not signed with plain RS256 or ES256": "令牌未使用标准的 RS256 或 ES256 签名",
-  "the token's issuer does not match -oidc.issuer": "令牌的签发方与 -oidc.issuer 不符",
-  "the token's issuer is not that of -oidc.issuer": "令牌的签发方与 -oidc.issuer 不符",
-  "the token's audience does not match -oidc.audience": "令牌的受众与 -oidc.audience 不符",
-  "the token's audience is not that of -oidc.audience": "令牌的受众与 -oidc.audience 不符",
-  "the token is not valid yet. Check that the clocks of the node and the issuer agree":
-    "令牌尚未生效：请核对节点与签发方的时钟",
-  "the token is not valid yet: compare the clocks of the node and the issuer": "令牌尚未生效：请核对节点与签发方的时钟",
-  "the token is not signed by a known key of the issuer": "令牌不是由签发方的已知密钥签名的",
-  "none of the groups in your token is in the access file": "令牌中的组都不在访问文件中",
-  "your token lists no groups. Configure the issuer to add them, or correct -oidc.groups-claim. The token has no claim named":
-    "你的令牌未列出任何组：请让签发方添加，或更正 -oidc.groups-claim",
-  "your session must be renewed. Open the web UI, and then try again": "会话需要续期。请打开网页界面后重试",
-  "only this node has saved the change, because it cannot reach the other nodes. They will get the change when they reconnect, unless this node is lost first. Run `oklog status` for details":
-    "只有此节点保存了该更改，因为它无法连接其他节点。其他节点重新连接后会收到该更改，除非此节点在此之前丢失。详情请运行 `oklog status`",
-  "your session has ended. Sign in again": "会话已结束。请重新登录",
-  "a change that is made with a session cookie needs the Origin and X-Oklog-Csrf headers": "使用会话 Cookie 进行修改时，需要 Origin 和 X-Oklog-Csrf 请求头",
-  "the issuer omitted the groups from your token because you belong to too many. Configure it to include only the groups that are assigned to this application":
-    "你所在的组过多，签发方未将其写入令牌：请让其只列出分配给此应用的组",
-  "the token has expired": "令牌已过期",
-  "you do not have permission to write to this port's topic": "无权写入此端口的主题",
-  "you may not write to the topic of this port": "无权写入此端口的主题",
-  "you do not have permission to write to this topic": "无权写入此主题",
-  "you may not write to this topic": "无权写入此主题",
-  "this node is busy; try again": "节点繁忙，请重试",
-  "too many clients are connected": "连接的客户端过多",
-  "the client's shared key does not match this port's key": "共享密钥与此端口的不一致",
-  "the shared key is another one than this port's": "共享密钥与此端口的不一致",
-  "this port requires TLS. Enable TLS in the client": "此端口只接受 TLS：请在客户端启用",
-  "this port takes TLS alone: turn it on in the client": "此端口只接受 TLS：请在客户端启用",
-  "this is an HTTP request, which must be sent to the -api port (7650)": "收到 HTTP 请求：请发送到 -api 的端口（7650）",
-  "a request: send HTTP to the port of -api (7650)": "收到 HTTP 请求：请发送到 -api 的端口（7650）",
-  "{id}: {sentence}": "{id}：{sentence}",
+  "only this node has saved the change, because it cannot reach the other nodes. They will get the change when they reconnect, unless this node is lost first. Run `oklog status` for details": "只有此节点保存了该更改，因为它无法连接其他节点。其他节点重新连接后会收到该更改，除非此节点在此之前丢失。详情请运行 `oklog status`",
   // These are the reasons why a query shortcut declines a block (src/query/shortcuts.cc).
   "some lines may match": "可能有匹配的行",
   "needs the text": "需要文本",
@@ -613,8 +422,49 @@ export const warningsZh: Record<string, string> = {
   where_syntax: "条件 {text} 中运算符之后的内容被当作一个字面值；列表、通配符和网段请写在搜索中",
 };
 
+// These translations are keyed by the kind of gap (see "Gaps in a result" in docs/reference/protocol.md). If the node's
+// sentence has more facts than its details, it follows in English.
+const gapsZh: Record<string, string> = {
+  node_down: "离线",
+  node_left: "退出集群",
+  node_replaced: "已离线，其地址已被另一个节点使用",
+  node_failed: "未返回结果（{text}）",
+  unknown_nodes: "集群中可能有本节点尚不知道的节点或数据（{text}）",
+  unreadable: "部分文件已损坏、丢失或无法访问（{text}）",
+  clock_skew: "时钟不准（{text}）",
+  old_version: "版本较旧，不支持此查询的部分功能（{text}）",
+  unknown_labels: "部分日志的标签未知，无法按标签筛选",
+  erasure: "查询期间有擦除生效，请重新搜索",
+  context_limit: "匹配行前后的日志过大",
+  bucket_limit: "已达到单次查询读取存储桶的上限（{text}）",
+  late_lines: "部分日志到达过晚，未出现在实时查询中",
+  cut_off: "响应或备份提前结束（{text}）",
+  lost: "日志已永久丢失（{text}）",
+  ingester_unreachable: "无法连接，但可能仍在接收日志",
+};
+
+function gapTemplate({ kind = "", node, address, role, from_ms: from, to_ms: to, down_since_ms: since }: Record<string, string>): string | undefined {
+  if (!Object.hasOwn(gapsZh, kind)) return undefined;
+  const time = (ms: string) => new Date(Number(ms)).toJSON();
+  const range = from && to ? `${time(from)} 至 ${time(to)} ` : from ? `${time(from)} 之后` : to && `${time(to)} 之前`;
+  return [
+    node && `${role === "store" ? "存储" : role === "ingester" ? "接收" : ""}节点 {node}${address ? "（{address}）" : ""}：`,
+    since && (kind === "node_down" ? `自 ${time(since)} 起` : kind === "node_left" && `于 ${time(since)} `),
+    gapsZh[kind],
+    range && `；可能缺少 ${range}的日志`,
+  ].filter(Boolean).join("");
+}
+
+// Returns undefined if the code has no translation. The web UI itself assigns the codes "gap" and "node_silent".
+export function templateFor(code: string, values: Record<string, string>): string | undefined {
+  if (code === "gap") return gapTemplate(values);
+  if (code === "node_silent") return "节点 {id} 未响应：{reason}；如已停止，请重新启动";
+  const template = [noticesZh, refusalsZh, reasonsZh, warningsZh].find((byCode) => Object.hasOwn(byCode, code))?.[code];
+  return template && extended(template, code, values);
+}
+
 // Adds the parts that a node puts around a notice's template: who reported it, and how many similar entries there are.
-export function extended(template: string, code: string, values: Record<string, string>): string {
+function extended(template: string, code: string, values: Record<string, string>): string {
   const { reporter, agent, overflow, entries, more, lines = "", remedy_code: remedyCode = "" } = values;
   const remedy = Object.hasOwn(noticesZh, remedyCode) ? noticesZh[remedyCode]! : "{remedy}";
   const [found, atLeast, n] = /^(?:some|(at least )?([\d,]+)) lines?$/.exec(lines) ?? [];

@@ -177,8 +177,9 @@ const kept = /[\w/]*oklog|RE2|host|source|status|path|api|timeout|healthcheck|ng
 test("words: the Chinese UI contains no untranslated English", async () => {
   wellCluster();
   const away = "store 01KAHX4ZT0 at 10.0.0.9:7650 has been down since 2026-11-21T03:04:05Z";
+  const gap = { kind: "node_down", role: "store", node: "01KAHX4ZT0", address: "10.0.0.3:7650", down_since_ms: Date.parse("2026-11-21T04:00:00Z") };
   mock.query = (_p, res) =>
-    void ok(res, "degraded").end(ndjson(sample[0]!) + JSON.stringify({ coverage: "degraded", missing: [away] }) + "\n");
+    void ok(res, "degraded").end(ndjson(sample[0]!) + JSON.stringify({ coverage: "degraded", missing: [away], missing_details: [gap] }) + "\n");
   mock.histogram = (_p, res) => json(res, { from_ms: 0, width_ms: 60_000, total: 1, counts: [1] });
   const w = await Watched.open(browser, home + "?q=&window=1h", { locale: "zh-CN" });
   const left = async () => {

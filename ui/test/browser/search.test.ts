@@ -34,8 +34,8 @@ test("search: one click filters by a line's label and adds the filter to the lin
 test("search: a rejected query shows the reason that the node gave", async () => {
   mock.query = (_p, res) =>
     void res
-      .writeHead(400, { "Content-Type": "text/plain" })
-      .end("compiling regex: error parsing regexp: missing closing ): `(`\n");
+      .writeHead(400, { "Content-Type": "text/plain", "X-Oklog-Refusal": "invalid_query", "X-Oklog-Refusal-Values": "problem=regex_parenthesis&part=(" })
+      .end("a reworded message\n");
   const w = await Watched.open(browser, home + "?q=(&regex=true");
   await w.text(".notice.error", /^The regular expression is missing a closing “\)”: \($/);
   mock.query = (_p, res) => void res.writeHead(400).end("a reason that the page does not know\n");

@@ -9,7 +9,7 @@ import { readRefusal } from "../../src/node/documents.ts";
 import { readLoss } from "../../src/node/losses.ts";
 import { loadTranslations, said } from "../../src/node/said.ts";
 import { selfHealingCodes, urgentCodes } from "../../src/node/status.ts";
-import { noticesZh, reasonsZh, refusalsZh, saidZh, warningsZh } from "../../src/words/said_zh.ts";
+import { noticesZh, reasonsZh, refusalsZh, warningsZh } from "../../src/words/said_zh.ts";
 import { words } from "../../src/words/words.ts";
 import "../../src/words/panels_zh.ts";
 import { zh } from "../../src/words/zh.ts";
@@ -30,21 +30,21 @@ test("codes: each notice has a translation with the same placeholders", () => {
   }
 });
 
-test("codes: every reason for rejecting lines has a Chinese translation that can be looked up by its English text", () => {
-  assert.deepEqual(Object.values(refusals).filter((english) => !(english in saidZh)), []);
+test("codes: every reason for rejecting lines has a Chinese translation that is looked up by its code", () => {
+  assert.deepEqual(Object.keys(refusals).filter((code) => !(code in refusalsZh)), []);
 });
 
 test("codes: the UI classifies notices only by codes that exist", () => {
   assert.deepEqual([...urgentCodes, ...selfHealingCodes].filter((code) => !(code in notices)), []);
 });
 
-test("codes: the translation of a notice is looked up by its code, or by its English text as a fallback", () => {
+test("codes: the translation of a notice is looked up by its code", () => {
   const notice = { text: "new words", code: "buffer_time_left", values: { id: "N1", time: "30 hours" }, node: "N1" };
   assert.equal(said(notice), "N1: new words");
   words.value = zh;
   assert.equal(said(notice), "N1：按当前速度，N1 的接收空间还能维持 30 小时");
   assert.equal(said({ text: "new words", code: "constructor" }), "new words");
-  assert.equal(said({ text: "2 members do not answer" }), "2 个节点未响应");
+  assert.equal(said({ text: "2 members do not answer" }), "2 members do not answer");
 });
 
 test("codes: the translation of a loss includes its agent, its node and the number of similar entries", () => {
@@ -70,7 +70,7 @@ test("codes: each error for a rejected document has a translation with the same 
   assert.deepEqual(Object.keys(refusalsZh).filter((code) => !(code in ofDocuments || code in refusals)), []);
 });
 
-test("codes: the translation of a save error is looked up by its code, or by its English text if an older node sends no code", () => {
+test("codes: the translation of a save error is looked up by its code, and an error without a code stays in English", () => {
   const shown = (body: string, headers: Record<string, string> = {}) => said(readRefusal(new Response("", { status: 400, headers }), body));
   const problem = JSON.stringify({ detail: "new words", code: "invalid_host", values: { member: "hosts", host: "a,b" } });
   const coded = { "Content-Type": "application/problem+json", "X-Oklog-Refusal": "invalid_host" };
@@ -78,7 +78,7 @@ test("codes: the translation of a save error is looked up by its code, or by its
   words.value = zh;
   assert.match(shown(problem, coded), /^hosts：“a,b”不是有效的主机/);
   assert.equal(shown("new words\n", { "X-Oklog-Refusal": "page_needs_known_host" }), refusalsZh.page_needs_known_host);
-  assert.match(shown('hosts: "a,b" is no host; expected names\n'), /不是有效的主机/);
+  assert.match(shown('hosts: "a,b" is no host; expected names\n'), /is no host/);
 });
 
 test("codes: each reason for an empty result has a translation with the same placeholders", () => {

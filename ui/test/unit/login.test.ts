@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { afterEach, test } from "node:test";
 import { askNode, askOnce, markSignedIn, missingAccess, untilSignedIn } from "../../src/node/ask.ts";
-import { lackOf, readGuest, refusalCode, showToken, whyNot } from "../../src/node/login.ts";
+import { lackOf, readGuest, showToken, whyNot } from "../../src/node/login.ts";
 import { zh } from "../../src/words/zh.ts";
 
 const real = globalThis.fetch;
@@ -12,7 +12,7 @@ afterEach(() => {
 
 const wanted = () =>
   new Response("a token is needed\n", { status: 401, headers: { "WWW-Authenticate": 'Bearer realm="oklog"' } });
-const mayNot = () => new Response("your line of the access file does not allow this: it needs read", { status: 403 });
+const mayNot = () => new Response("your line of the access file does not allow this: it needs read", { status: 403, headers: { "X-Oklog-Refusal": "needs_read" } });
 
 // Makes fetch() return these responses in order, and then repeat the last one.
 function answers(...all: (() => Response)[]): string[] {
@@ -26,12 +26,12 @@ function answers(...all: (() => Response)[]): string[] {
 const turn = () => new Promise((done) => setImmediate(done));
 
 test("login: a rejection by a proxy is not mistaken for a missing token", async () => {
-  assert.equal(await lackOf(wanted()), "token");
-  assert.equal(await lackOf(mayNot()), "right");
+  assert.equal(lackOf(wanted()), "token");
+  assert.equal(lackOf(mayNot()), "right");
   const basic = { "WWW-Authenticate": 'Basic realm="Intern"' };
-  assert.equal(await lackOf(new Response("", { status: 401, headers: basic })), undefined);
-  assert.equal(await lackOf(new Response("RBAC: access denied", { status: 403 })), undefined);
-  assert.equal(await lackOf(new Response("")), undefined);
+  assert.equal(lackOf(new Response("", { status: 401, headers: basic })), undefined);
+  assert.equal(lackOf(new Response("RBAC: access denied", { status: 403 })), undefined);
+  assert.equal(lackOf(new Response("")), undefined);
 });
 
 test("login: a rejected request waits until the user signs in, and is then retried", async () => {
@@ -67,14 +67,14 @@ test("login: a cancelled request stops waiting for sign-in, and a delayed reject
 
 test("login: each token error has a message in both languages", async () => {
   const said: [number, string][] = [
-    [401, "the token is not in the access file"],
-    [401, "the token has expired"],
-    [401, 'this is no token, or not all of one: "oklog token" makes them'],
-    [403, "your line of the access file does not allow this"],
-    [429, "this token is wrong, and was tried too often: wait a minute"],
-    [502, "<html>"],
+    [401, "token_unknown"],
+    [401, "token_expired"],
+    [401, "token_malformed"],
+    [403, "needs_read"],
+    [429, "too_many_attempts"],
+    [502, ""],
   ];
-  const texts = await Promise.all(said.map(async ([status, text]) => whyNot(status, await refusalCode(new Response(text)))));
+  const texts = said.map(([status, code]) => whyNot(status, code));
   assert.equal(new Set(texts).size, said.length);
   const guest = (may: string) => () => Response.json({ name: "ann", may, topics: "*", needs_token: true });
   answers(guest("watch"));
@@ -88,8 +88,8 @@ test("login: each token error has a message in both languages", async () => {
 
 test("login: an authentication error is recognised by its code, regardless of its message", async () => {
   const refusal = (status: number, code: string) => new Response("new words", { status, headers: { "X-Oklog-Refusal": code } });
-  assert.equal(await lackOf(refusal(403, "needs_read")), "right");
-  assert.equal(await lackOf(refusal(403, "page_needs_token")), undefined);
+  assert.equal(lackOf(refusal(403, "needs_read")), "right");
+  assert.equal(lackOf(refusal(403, "page_needs_token")), undefined);
   answers(() => refusal(401, "token_expired"));
   assert.match((await showToken("oklog_x")) as string, /has expired/);
 });

@@ -32,13 +32,13 @@ test("cluster: what all nodes say is said once, what one says with its name", ()
   assert.deepEqual(shown(s), ["B is slow", "B: my disk will be full"]);
 });
 
-test("cluster: warnings are sorted by their codes, and those of older nodes by their words", () => {
+test("cluster: warnings are sorted by their codes, and those without a code keep their order", () => {
   const codes = ["repairing", "a_newer_code", "member_dead"].map((code) => ({ code, values: {} }));
   const s = cluster(
     member(said("A", { attention: ["heals", "other", "urgent"], attention_codes: codes })),
     member(said("B", { attention: ["made by themselves", "start it again"] })),
   );
-  assert.deepEqual(shown(s), ["A: urgent", "B: start it again", "A: other", "A: heals", "B: made by themselves"]);
+  assert.deepEqual(shown(s), ["A: urgent", "A: other", "B: made by themselves", "B: start it again", "A: heals"]);
 });
 
 test("cluster: red is what refuses lines or leaves them out; other trouble is yellow", () => {

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { lasting, bytes, rounded } from "../../src/words/quantities.ts";
+import { readCoverage } from "../../src/node/record.ts";
 import { loadTranslations, said } from "../../src/node/said.ts";
 import { number, words } from "../../src/words/words.ts";
 import { panelsZh } from "../../src/words/panels_zh.ts";
@@ -58,26 +59,23 @@ test("words: a translation has the names and numbers of its text", () => {
     for (const name of names(text)) assert.ok(names(english).includes(name), english);
 });
 
-test("words: what a node says is known again by what stands around its names", () => {
-  const dead = "N1 at 10.0.0.7:7650 is dead: start it again; only if its disk is gone for good, run `oklog forget N1`";
-  assert.equal(said(dead), dead);
+test("words: a gap in a result is translated from its details, and keeps the facts that only its sentence has", (t) => {
+  t.after(() => (words.value = {}));
+  process.env.TZ = "Europe/Berlin";
+  const at = (time: string) => Date.parse(`2026-12-21T${time}:00Z`);
+  const node = { node: "N3", address: "10.0.0.3:7650", role: "ingester" };
+  const { coded } = readCoverage({
+    missing: ["down", "timed out", "newer"],
+    missing_details: [{ kind: "node_down", ...node, down_since_ms: at("08:50"), from_ms: at("08:43") }, { kind: "node_failed", ...node }, { kind: "other" }],
+  });
+  const shown = () => [...coded!.values()].map(said);
+  assert.deepEqual(shown(), ["down", "timed out", "newer"]);
   words.value = zh;
-  try {
-    assert.equal(said(dead), "N1（10.0.0.7:7650）已离线：请重新启动；仅当其磁盘已彻底损坏时，才运行 `oklog forget N1`");
-    assert.equal(said("N2: 2 members do not answer"), "N2：2 个节点未响应");
-    assert.equal(said("something new"), "something new");
-    assert.equal(said("store N1 at 10.0.0.7:7650: connect to 10.0.0.7:7650: Connection refused"), "存储节点 N1（10.0.0.7:7650）：10.0.0.7:7650 拒绝连接");
-    process.env.TZ = "Europe/Berlin";
-    assert.equal(said("dead since 2026-12-21T11:47:17Z"), "自 2026-12-21 12:47:17 起离线");
-    const [at, range] = ["N3 at 10.0.0.3:7650", "between 08:43 and 08:55 may be missing"];
-    const translation = "接收节点 N3（10.0.0.3:7650）：自 08:50 起离线；可能缺少它在 08:43 至 08:55 接收的日志";
-    assert.equal(said(`ingester ${at} has been down since 08:50, so lines that it received ${range}`), translation);
-    assert.equal(said(`ingester ${at}: dead since 08:50: what it took from 08:43 to 08:55 may be missing`), translation);
-    assert.equal(said(`store ${at} was not queried`), "存储节点 N3（10.0.0.3:7650）：未被查询");
-    assert.equal(said(`store ${at}: connect to N3: timed out after 5s`), "存储节点 N3（10.0.0.3:7650）：连接 N3 超时（5s）");
-  } finally {
-    words.value = {};
-  }
+  assert.deepEqual(shown(), [
+    "接收节点 N3（10.0.0.3:7650）：自 2026-12-21 09:50:00 起离线；可能缺少 2026-12-21 09:43:00 之后的日志",
+    "接收节点 N3（10.0.0.3:7650）：未返回结果（timed out）",
+    "newer",
+  ]);
 });
 
 test("words: quantities are formatted with three digits and a unit", () => {

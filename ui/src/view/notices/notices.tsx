@@ -55,11 +55,11 @@ export function Banner(): JSX.Element {
   );
 }
 
-function NoticeLine({ level, text, details = [], action }: Notice): JSX.Element {
+function NoticeLine({ level, text, details = [], coded, action }: Notice): JSX.Element {
   const more = details.length - detailsMax;
   const why = (
     <ul>
-      {details.slice(0, detailsMax).map((d) => <li>{withCode(said(d))}</li>)}
+      {details.slice(0, detailsMax).map((d) => <li>{withCode(said(coded?.get(d) ?? d))}</li>)}
       {more > 0 && <li>{t("and {n} more", { n: more })}</li>}
     </ul>
   );
