@@ -3,19 +3,23 @@
 import type { JSX, RefObject } from "preact";
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { cut, LineText } from "./line_view.tsx";
-import { shortener, type Shortener } from "./short_names.ts";
+import { coresOf, shortener, type Shortener } from "./short_names.ts";
 
 const measuredCells = 20;
 
-export function Name({ text, shorten }: { text: string; shorten: Shortener }): JSX.Element {
-  const bounds = [0, ...shorten(text).map((at) => cut(text, at))];
-  const parts = bounds.map((from, i) => <LineText text={text} from={from} to={bounds[i + 1]} />);
-  return <>{parts.map((part, i) => (i % 2 ? <span class="omitted">{part}</span> : part))}</>;
+// The first `skipped` characters are hidden, and `shorten` applies to the rest.
+export function Name({ text, shorten, skipped = 0 }: { text: string; shorten: Shortener; skipped?: number }): JSX.Element {
+  const bounds = [0, ...shorten(text.slice(skipped)).map((at) => cut(text, skipped + at)), text.length];
+  const parts = ["shared", "", "omitted", "", "shared"].map((kind, i) => {
+    const part = bounds[i]! < bounds[i + 1]! && <LineText text={text} from={bounds[i]} to={bounds[i + 1]} />;
+    return kind && part ? <span class={kind}>{part}</span> : part;
+  });
+  return <>{parts}</>;
 }
 
 // Shortens `names` to fit the narrowest of the cells in `box` that match `selector`. The cells must have a monospaced
-// font, and their width must not depend on their content.
-export function useShortener(box: RefObject<HTMLElement | null>, selector: string, names: readonly string[]): Shortener {
+// font, and their width must not depend on their content. If a service is too long, all services lose their shared words.
+export function useShortener(box: RefObject<HTMLElement | null>, selector: string, names: readonly string[], areServices: boolean): Shortener {
   const [width, setWidth] = useState(Infinity);
   const measure = () => {
     const cells = [...(box.current?.querySelectorAll(selector) ?? [])].slice(0, measuredCells);
@@ -32,5 +36,6 @@ export function useShortener(box: RefObject<HTMLElement | null>, selector: strin
     observer.observe(box.current!);
     return () => observer.disconnect();
   }, []);
-  return useMemo(() => shortener(names, width), [names.join("\n"), width]);
+  const omitsShared = areServices && names.some((name) => name.length > width);
+  return useMemo(() => shortener(names, width, omitsShared ? coresOf(names) : undefined), [names.join("\n"), width, omitsShared]);
 }

@@ -64,10 +64,10 @@ export function readable(line: string, fields: readonly Field[], beside: Beside)
   const isOpaque = (f: Field) => behind === message && (f.value === beside.service || /^(?=.*[A-Z\d])[\da-zA-Z-]{16,}$/.test(f.value ?? ""));
   const rank = (f: Field) => (timeName.test(f.name) || /^\d{4}-\d\d-\d\dT/.test(f.value ?? "") ? 2 : Number(isOpaque(f)));
   for (const f of rest.sort((a, b) => rank(a) - rank(b))) if (behind.text.length < detailsChars) behind.space().field(f);
+  if (members.length === 0 && !beside.brief) details.copy([end, line.length]); // The heading must not interrupt the message.
   for (const { span } of [...placed("behind"), ...placed("last")]) {
     for (const { 0: word, index } of line.slice(...span).matchAll(/\S+/g)) behind.space().copy([span[0] + index, span[0] + index + word.length]);
   }
-  if (members.length === 0 && !beside.brief) details.copy([end, line.length]);
   return { message, details, levelAt };
 }
 

@@ -1,96 +1,73 @@
 // Shortens names that are shown together, such as services and pods, so that they remain distinguishable.
 
-import { union } from "./ranges.ts";
+// A name is shown from `start` to `end`. An ellipsis replaces the text from `from` to `to`, unless that range is empty.
+export type Shortening = readonly [start: number, from: number, to: number, end: number];
+export type Shortener = (name: string) => Shortening;
+type Core = (name: string) => readonly [start: number, end: number];
 
-// Returns the ranges of a name that are omitted, as pairs of offsets. Each range is displayed as one ellipsis.
-export type Shortener = (name: string) => readonly number[];
-
-const word = /[^-_./:@]+/g;
-const replicaSet = /(?<=-)[b-df-hj-np-tv-z2-9]{8,10}(?=-\w{5}$)/; // Kubernetes puts this hash into the names of pods.
+const separator = /[-_./:@]/g;
+const replicaSet = /(?<=^|-)[b-df-hj-np-tv-z2-9]{8,10}-(?=\w{5}$)/; // Kubernetes puts this hash into the names of pods.
 const tailChars = 6; // A last word of at most this length is kept, because names often differ only in it.
-const neighboursMax = 8; // This limits the work if very many names look alike.
-const headChars = 3; // A shorter beginning is not worth showing before a suffix.
+const headChars = 3; // A shorter beginning is not worth showing before the last word.
 
-export function shortened(name: string, omitted: readonly number[]): string {
-  return [0, ...omitted].flatMap((from, i) => (i % 2 ? [] : [name.slice(from, omitted[i])])).join("…");
+// Returns the display width of the text. Chinese characters count as two columns.
+export function widthOf(text: string): number {
+  return text.length + (text.slice(0, 100).match(/[\u2e80-\ud7ff\uff00-\uff60]/g)?.length ?? 0);
 }
 
-// Words that many of the names share are omitted first. If a name is still too long, its middle or its end is cut.
-export function shortener(names: Iterable<string>, width: number): Shortener {
-  const all = [...new Set(names)].sort();
-  const owners = new Map<string, Set<string>>(); // The names that contain each word.
-  for (const name of all) for (const one of name.match(word) ?? []) owners.set(one, (owners.get(one) ?? new Set<string>()).add(name));
-  const draft = (name: string) => (name.length <= width ? [] : cutToFit(name, withoutSharedWords(name, owners, width), width));
-  const chosen = new Map(all.map((name) => [name, draft(name)]));
-  const alike = new Map<string, string[]>(); // The names that have each shortened text.
-  for (const [name, omitted] of chosen) {
-    const text = shortened(name, omitted);
-    if (!alike.get(text)?.push(name)) alike.set(text, [name]);
-  }
-  for (const group of [...alike.values()].filter(({ length }) => length > 1)) {
-    group.forEach((name, i) => {
-      const neighbours = group.slice(Math.max(0, i - neighboursMax), i + neighboursMax).filter((other) => other !== name);
-      let omitted = aroundDifferences(name, neighbours, width);
-      // As a last resort, any excerpt will do that no other name shows.
-      const isUsable = () => shortened(name, omitted).length <= width && !alike.has(shortened(name, omitted));
-      for (let from = name.length - 1; from > 0 && !isUsable(); from--) {
-        omitted = from + width - 2 < name.length ? [0, from, from + width - 2, name.length] : [0, from];
-      }
-      alike.set(shortened(name, omitted), []);
-      chosen.set(name, omitted);
+// Returns the longest affix that all names have, or else one that more than two thirds of them have.
+function sharedAffix(names: readonly string[], affixesOf: (name: string) => string[]): string {
+  const counts = new Map<string, number>();
+  for (const affix of names.flatMap(affixesOf)) counts.set(affix, (counts.get(affix) ?? 0) + 1);
+  const [affix = "", count = 0] = [...counts].sort(([a, m], [b, n]) => n - m || b.length - a.length)[0] ?? [];
+  return count > 1 && 3 * count > 2 * names.length ? affix : "";
+}
+
+// Finds the part of each name that remains without the words with which the names begin and end. A name stays whole if
+// only a number would remain, or if it could be mistaken for another name.
+export function coresOf(names: Iterable<string>): Core {
+  const all = [...new Set(names)].filter(Boolean);
+  const gaps = (name: string) => [...name.matchAll(separator)].map(({ index }) => index);
+  const prefix = sharedAffix(all, (name) => gaps(name).map((at) => name.slice(0, at + 1)));
+  const startOf = (name: string) => (name.startsWith(prefix) ? prefix.length : 0);
+  const suffix = sharedAffix(all, (name) => gaps(name).filter((at) => at > startOf(name)).map((at) => name.slice(at)));
+  const endOf = (name: string) => name.length - (name.slice(startOf(name) + 1).endsWith(suffix) ? suffix.length : 0);
+  const textOf = (name: string) => name.slice(startOf(name), endOf(name));
+  const texts = all.map(textOf);
+  const ambiguous = new Set(texts.filter((text, i) => texts.indexOf(text) !== i));
+  return (name) => (/\p{L}/u.test(textOf(name)) && !ambiguous.has(textOf(name)) ? [startOf(name), endOf(name)] : [0, name.length]);
+}
+
+// Returns the offset at which a pod's name stops repeating the name of its service.
+export function afterService(pod: string, service = ""): number {
+  const at = service ? `-${pod}-`.indexOf(`-${service}-`) : -1;
+  if (at < 0) return 0;
+  const start = Math.min(pod.length, at + service.length + 1);
+  const hash = replicaSet.exec(pod.slice(start));
+  return hash?.index === 0 ? start + hash[0].length : start;
+}
+
+// Cuts each name that is too long in one place, which is chosen so that as few other names as possible look the same.
+export function shortener(names: Iterable<string>, width: number, coreOf: Core = (name) => [0, name.length]): Shortener {
+  const cores = [...new Set(names)].map((name) => name.slice(...coreOf(name)));
+  const alike = (head: string, tail: string) => cores.filter((core) => core.startsWith(head) && core.endsWith(tail)).length;
+  const shorten: Shortener = (name) => {
+    const [start, end] = coreOf(name);
+    const core = name.slice(start, end);
+    if (widthOf(core) <= width) return [start, end, end, end];
+    const room = Math.max(0, widthOf(core) > core.length ? Math.floor((width - 1) / 2) : width - 1);
+    const lastWord = core.split(/[-_./:@]/).at(-1)!;
+    const hashAt = core.search(replicaSet);
+    const keepsLastWord = lastWord.length <= Math.min(room, tailChars) && (hashAt >= 0 || /\d/.test(lastWord));
+    const cuts = [...(keepsLastWord ? [lastWord.length] : []), ...Array(room + 1).keys()].map((tail, i) => {
+      const most = i === 0 && hashAt > 0 ? Math.min(room - tail, hashAt - 1) : room - tail;
+      const head = i === 0 && keepsLastWord && most < headChars ? 0 : most;
+      // A beginning of one or two letters says little, so it counts as half a collision.
+      return { head, tail, cost: alike(core.slice(0, head), core.slice(core.length - tail)) + (head > 0 && head < headChars ? 0.5 : 0) };
     });
-  }
-  return (name) => chosen.get(name) ?? draft(name);
-}
-
-function withoutSharedWords(name: string, owners: Map<string, Set<string>>, width: number): readonly number[] {
-  if (/\s/.test(name)) return []; // A sentence is unreadable without its common words.
-  const hashAt = name.search(replicaSet);
-  let kept = [...name.matchAll(word)].map(({ 0: text, index }) => ({ from: index, to: index + text.length, names: owners.get(text) ?? new Set([name]) }));
-  const shares = (w: (typeof kept)[0]) => (w.from === hashAt ? Infinity : w.names.size);
-  kept.sort((a, b) => shares(b) - shares(a) || b.to - b.from - (a.to - a.from));
-  const namesWith = (words: typeof kept) => [...(words.at(-1)?.names ?? [])].filter((other) => words.every((w) => w.names.has(other))).length;
-  // A word that only a few of the related names share still describes this one.
-  const least = Math.max(2, ...kept.map((w) => w.names.size / 2));
-  let omitted: readonly number[] = [];
-  for (const w of kept) {
-    if (shares(w) < least || shortened(name, omitted).length <= width) break;
-    const rest = kept.filter((other) => other !== w);
-    if (namesWith(rest) !== namesWith(kept)) continue; // This word distinguishes the name from another one.
-    kept = rest;
-    omitted = union(omitted, [Math.max(0, w.from - 1), Math.min(name.length, w.to + 1)]);
-  }
-  return omitted;
-}
-
-function cutToFit(name: string, omitted: readonly number[], width: number): readonly number[] {
-  const excess = (ranges: readonly number[]) => shortened(name, ranges).length - width;
-  if (excess(omitted) <= 0) return omitted;
-  const start = omitted[0] === 0 ? omitted[1]! : 0;
-  const end = omitted.at(-1) === name.length ? omitted.at(-2)! : name.length;
-  const lastWord = name.slice(0, end).split(/[-_./:@ ]/).at(-1)!;
-  const isSuffix = /\d/.test(lastWord) || replicaSet.test(name); // Such a word is useful even by itself.
-  for (const tail of [lastWord.length <= tailChars ? end - lastWord.length : name.length, name.length]) {
-    for (let from = tail - 1; from > start; ) {
-      const ranges = union(omitted, [isSuffix && tail < name.length && from - start < headChars ? 0 : from, tail]);
-      if (excess(ranges) <= 0) return ranges;
-      from -= Math.max(1, Math.min(excess(ranges), from - start - 1));
-    }
-  }
-  return [Math.max(0, width - 1), name.length];
-}
-
-// Keeps each position at which the name first differs from one of the others, with as much context as fits.
-function aroundDifferences(name: string, others: readonly string[], width: number): readonly number[] {
-  const differences = others.map((other) => {
-    let at = 0;
-    while (at < name.length - 1 && name[at] === other[at]) at++;
-    return at;
-  });
-  for (let context = width; ; context--) {
-    const around = [...new Set(differences)].flatMap((at) => [Math.max(0, at - context), Math.min(name.length, at + 1 + context)]);
-    const bounds = [0, ...union([0, context], around), name.length];
-    const omitted = bounds.filter((_, i) => bounds[i] !== bounds[i ^ 1]);
-    if (context <= 0 || shortened(name, omitted).length <= width) return omitted;
-  }
+    const { head, tail } = cuts.reduce((best, cut) => (cut.cost < best.cost ? cut : best));
+    return [start, start + head, end - tail, end];
+  };
+  const known = new Map<string, Shortening>();
+  return (name) => known.get(name) ?? (known.size < cores.length ? known.set(name, shorten(name)).get(name)! : shorten(name));
 }

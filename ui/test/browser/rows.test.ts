@@ -186,8 +186,8 @@ test("rows: in a narrow list beside the panel, a service keeps the word that dis
   await w.page.locator(".row .time").first().click();
   await w.text("#line .whole", /no seats/);
   const visible = await w.page.locator(".row .topic").evaluateAll((cells) =>
-    cells.map((cell) => cell.scrollWidth <= cell.clientWidth && [...cell.childNodes].map((n) => (n instanceof Element ? "…" : n.textContent)).join("")));
-  assert.deepEqual(visible, words.map((word) => `ts-${word}…`));
+    cells.map((cell) => cell.scrollWidth <= cell.clientWidth && [...cell.childNodes].map((n) => (n instanceof Element ? (n.matches(".omitted") ? "…" : "") : n.textContent)).join("")));
+  assert.deepEqual(visible, words);
   await w.close();
 });
 

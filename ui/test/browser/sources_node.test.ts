@@ -79,14 +79,14 @@ test("context: a quiet source has surrounding lines even if they are many minute
 });
 
 for (const width of [1366, 900]) {
-  test(`context: the pod is shown beside the open line if the lines come from several pods, at ${width} px`, { skip }, async () => {
+  test(`context: the pod is shown beside the open line, at ${width} px`, { skip }, async () => {
     const w = await openContext("till step 25.", width);
     await w.text("#list", /till step 35/);
     const pods = w.page.locator('#list [data-name="pod"]');
-    assert.equal(await pods.count(), 0);
+    assert.equal(await pods.first().textContent(), "till-0");
     await w.page.getByRole("button", { name: "Same host" }).click();
     await w.text("#list", /till-1/);
-    assert.ok((await pods.first().boundingBox())!.width > 40);
+    assert.ok(await pods.evaluateAll((cells) => cells.every((cell) => cell.clientWidth > 0 && cell.scrollWidth <= cell.clientWidth)));
     await w.close();
   });
 }

@@ -91,7 +91,7 @@ test("readable: a part of the heading that contains a match stays in front of th
 test("readable: a log format determines where the message begins", () => {
   for (const [line, name, value, ...expected] of [
     ["10:00:00 <E> till seven: 0", "message", "0", "0", "<E> till seven:"],
-    ["Dec 20, 2026 10:00:00 AM Cart add\nINFO: no tea\nat all", "message", "no tea", "no tea", "Cart add\nat all"],
+    ["Dec 20, 2026 10:00:00 AM Cart add\nINFO: no tea\nat all", "message", "no tea", "no tea", "\nat all Cart add"],
     ["# User: ann\n# Rows: 1\nselect 1;", "statement", "select 1;", "select 1;", "# User: ann # Rows: 1"],
     ["10:00:00 INFO [main] shop - [add] no tea", "message", "[add] no tea", "[add] no tea", "[main] shop"],
   ] as const) {

@@ -21,6 +21,7 @@ import { idLinks } from "./id_link.tsx";
 const shownMax = 60; // Longer lists go into a scrolling box that renders only the visible rows.
 const rowPx = 21; // An estimated row height that is sufficient for most rows.
 const valueChars = 2000;
+const internalLabel = /^(oklog|otel\.scope|telemetry)\./;
 
 interface Named extends Pick<Field, "name" | "value"> {
   asked: string; // The name to use for this field in a condition.
@@ -135,13 +136,17 @@ function FieldCells({ name, value, asked, hidden, isAbove, stop }: Named & { sto
 }
 
 // The topic, the labels and the format's fields are listed first, because they take precedence over a field with the same name.
+// Internal labels say little about the event, so they come last.
 function namesOf({ topic, labels = [], formatFields = [] }: Line, fields: readonly Field[]): Named[] {
   const known = new Set(["topic", ...[...labels, ...formatFields].map(([name]) => name)]);
   const isRepeated = (f: Field) => formatFields.some(([name, value]) => name === f.name && value === f.value);
+  const labelled = (internal: boolean) =>
+    labels.filter(([name]) => internalLabel.test(name) === internal).map(([name, value]) => ({ name, value, asked: labelName(name), hidden: false }));
   return [
     { name: "topic", value: topic, asked: "topic", hidden: false },
-    ...labels.map(([name, value]) => ({ name, value, asked: labelName(name), hidden: false })),
+    ...labelled(false),
     ...formatFields.map(([name, value]) => ({ name, value, asked: name, hidden: false })),
     ...withWrapped(fields).filter((f) => !isRepeated(f)).map((f) => ({ name: f.name, value: f.value, asked: f.name, hidden: known.has(f.name) })),
+    ...labelled(true),
   ];
 }

@@ -75,7 +75,7 @@ function draw(line: Line, marks: readonly number[], look: Look): JSX.Element {
         const isLeading = leading.includes(name);
         return (
           <div class={podLabels.includes(name) ? "host" : isLeading ? name.replace(serviceField, "topic") : "field"} role="gridcell" data-name={name} title={isLeading ? origin : value}>
-            {name === "level" ? <LineText text={value} ranges={shown.levelMatches ? [0, value.length] : none} /> : <Name text={value} shorten={shorten} />}
+            {name === "level" ? <LineText text={value} ranges={shown.levelMatches ? [0, value.length] : none} /> : <Name text={value} shorten={shorten} skipped={look.widths.repeated(name, value, line)} />}
           </div>
         );
       })}

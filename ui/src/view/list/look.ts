@@ -9,8 +9,8 @@ import type { Line } from "../../state/lines.ts";
 import type { Reading } from "../../state/reading.ts";
 import type { Results } from "../../state/results.ts";
 import { narrow, settings } from "../../state/settings.ts";
-import type { Shortener } from "../../text/short_names.ts";
-import { leading, podLabels, widthOf, Widths } from "./widths.ts";
+import { widthOf, type Shortener } from "../../text/short_names.ts";
+import { leading, podLabels, Widths } from "./widths.ts";
 
 export interface Column {
   name: string;
@@ -22,6 +22,7 @@ export interface Look {
   raw: boolean; // True if lines are shown exactly as they were written.
   headed: boolean; // True if the user has chosen columns, in which case all columns have headings.
   columns: readonly (Column & { shorten: Shortener })[]; // The columns between the time and the text.
+  widths: Widths;
   chars: number; // The number of characters of a line's text that are visible.
   isCramped?: boolean; // True if the list is narrow because the panel is open beside it.
   wrap?: boolean;
@@ -54,17 +55,17 @@ export function useLook(results: Results, reading: Reading, across: number): Loo
   const since = follows && results.ends.older.value === "end" ? results.lines.first?.time : undefined;
   const dated = !isToday(results.lines.first) || !isToday(results.lines.last);
   // The panel shows where the open line comes from, so a narrow list beside it gives that space to the text.
-  // The pod or host stays if the surrounding lines come from several.
+  // The pod stays, because it is short, and the host stays if the surrounding lines come from several.
   const isCramped = reading.opened.value && !narrow.value && across < crampedChars;
   const staysVisible = (name: string) =>
-    ["level", serviceField, ...chosen].includes(name) || (name !== "topic" && [...reading.around.value.values()].some((a) => a.hasSeveral(name)));
+    ["level", serviceField, ...podLabels, ...chosen].includes(name) || (name !== "topic" && [...reading.around.value.values()].some((a) => a.hasSeveral(name)));
   const columns = columnsFor(chosen, widths, raw).filter(({ name }) => !isCramped || staysVisible(name));
   return useMemo(() => {
     const share = isCramped ? shareBesidePanel : textWidth.share;
     const fitted = narrowed(columns, across, timeWidth(dated, since), share).map((c) => ({ ...c, shorten: widths.shortener(c.name, c.width) }));
     const others = fitted.reduce((sum, c) => sum + c.width + gap, timeWidth(dated, since) + gap);
     const chars = Math.max(20, across - edges - (narrow.value ? 0 : others)); // Phones put columns above the text.
-    return { dated, raw, headed: chosen.length > 0, columns: fitted, chars, isCramped, wrap, follows, since };
+    return { dated, raw, headed: chosen.length > 0, columns: fitted, widths, chars, isCramped, wrap, follows, since };
   }, [dated, raw, wrap, follows, since, chosen, JSON.stringify(columns.map((c) => [c, widths.distinct(c.name)])), across, narrow.value, isCramped]);
 }
 
@@ -75,7 +76,7 @@ function narrowed(wanted: readonly Column[], across: number, time: number, textS
   const gaps = (columns.length + 1) * (narrow.value ? phone.gap : gap);
   const row = narrow.value ? across * phone.scale : across - Math.min(textWidth.chars, (across - edges) * textShare);
   const excess = columns.reduce((sum, c) => sum + c.width, edges + time + gaps) - row;
-  // A pod's name usually repeats the service's, so all but its suffix gives way first.
+  // The service says more than the pod, so all but the pod's suffix gives way first.
   const pod = columns.some((c) => c.name === serviceField) && columns.find((c) => podLabels.includes(c.name));
   for (let n = 0; n < excess && columns.length > 0; n++) {
     const widest = pod && pod.width > suffixWidth ? pod : columns.reduce((a, b) => (b.width > a.width ? b : a));

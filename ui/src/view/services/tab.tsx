@@ -57,7 +57,7 @@ export function ServicesTab(): JSX.Element {
 
 function ServiceTable({ services }: { services: readonly Service[] }): JSX.Element {
   const body = useRef<HTMLTableSectionElement>(null);
-  const shorten = useShortener(body, "th button", services.map((s) => s.name));
+  const shorten = useShortener(body, "th button", services.map((s) => s.name), true);
   return (
     <table id="services" aria-label={t("Services")} {...useButtonGrid()}>
       <thead>

@@ -96,7 +96,7 @@ function Values({ field, only, preview, most = shownMax }: GroupProps): JSX.Elem
   const shown = offered.filter((value, i) => all || offered.length <= most || i < most - 1 || chosen.includes(value));
   const others = field.lines - values.reduce((n, v) => n + v.lines, 0);
   const box = useRef<HTMLDivElement>(null);
-  const shorten = useShortener(box, ".text", offered.map((value) => value.slice(0, valueChars)));
+  const shorten = useShortener(box, ".text", offered.map((value) => value.slice(0, valueChars)), [serviceField, "service"].includes(field.name));
   return (
     <>
       <div ref={box}>
