@@ -1,5 +1,6 @@
 // Parses the report of unusual events that GET /store/changes returns.
 
+import type { Range } from "../search/range.ts";
 import { count, list, part, text, texts, time } from "./json.ts";
 
 // Selects a subset of the lines that were analyzed.
@@ -34,6 +35,7 @@ export interface Finding extends Fact {
   justBefore: Fact[]; // The preceding events, with version changes first.
   symptoms: Finding[];
   counts: number[];
+  baseline?: Range; // The part of the report's baseline that this finding was compared with. See state/baseline.ts.
 }
 
 export interface Report {
@@ -42,6 +44,7 @@ export interface Report {
   history: string; // Either "enough", "shortened" or "too_little".
   usualFrom: number; // ms
   usualTo: number;
+  lacksUsualLines?: boolean; // True if no lines match in the baseline.
   coarse: boolean;
   sampled: boolean;
 }

@@ -32,7 +32,7 @@ export function watchCluster(): void {
 export async function askStatus(stopped: AbortSignal): Promise<void> {
   if (refused && missingAccess.value) return;
   const { response, json } = await getJson("../-/status?nodes=1", { stopped, fetcher: askOnce });
-  const lacks = response && (await lackOf(response));
+  const lacks = response && lackOf(response);
   if (stopped.aborted) return;
   refused = lacks !== undefined;
   answers.value = json !== undefined || refused;

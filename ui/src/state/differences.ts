@@ -8,6 +8,7 @@ import { quoted } from "../search/condition.ts";
 import { fixed, type Range } from "../search/range.ts";
 import { questionOf } from "../search/question.ts";
 import { asksForAll, emptySearch, type Search } from "../search/search.ts";
+import { hexId } from "../text/ids.ts";
 import type { Counter } from "./counted.ts";
 import { alreadyParsed } from "./parsing.ts";
 import { filtersOf, fixes, mayFollow, type Filter } from "./restated.ts";
@@ -43,15 +44,21 @@ const rare = { lines: 5, share: 0.05 }; // A value below both limits, such as th
 const leastGap = 0.02;
 const leastDeviations = 3.5; // In standard deviations. Among hundreds of values, smaller ones occur by chance.
 
-// Under-represented values get less weight, because they mostly just mirror the over-represented values.
-const weight = ({ share, otherShare }: Difference) => Math.max(share - otherShare, (otherShare - share) / 4);
+const opaque = new RegExp(String.raw`${hexId}|^(?=.*\d.*\d)(?=.*[a-z])(?=.*[A-Z])[\da-zA-Z]{16,}$`);
+
+// A program that prints an object as "Trip(stops=[a, b], id=7)" yields values such as "[a", which mean nothing.
+const isFragment = (value: string) => !/\s/.test(value) && value.split(/[([{]/).length !== value.split(/[)\]}]/).length;
+
+// Under-represented values get less weight, because they mostly just mirror the over-represented values. So do IDs,
+// which tell the reader little, although one tenant's ID can be the cause.
+const weight = ({ value, share, otherShare }: Difference) => Math.max(share - otherShare, (otherShare - share) / 4) / (opaque.test(value) ? 5 : 1);
 const byWeight = (a: Difference, b: Difference) => weight(b) - weight(a);
 
 export function differencesOf(name: string, own: Tally, other: Tally, includesOwn: boolean): Difference[] {
   const byValue = ({ values }: Tally) => new Map(values.map((v) => [v.value, v.lines]));
   const [here, there] = [byValue(own), byValue(other)];
   const others = other.total - (includesOwn ? own.total : 0);
-  const rows = [...new Set([...here.keys(), ...there.keys()])].flatMap((value) => {
+  const rows = [...new Set([...here.keys(), ...there.keys()])].filter((value) => !isFragment(value)).flatMap((value) => {
     const k = here.get(value) ?? 0;
     const otherK = Math.max(0, (there.get(value) ?? 0) - (includesOwn ? k : 0));
     const [share, otherShare, both] = [k / own.total, otherK / others, (k + otherK) / (own.total + others)];
@@ -63,10 +70,11 @@ export function differencesOf(name: string, own: Tally, other: Tally, includesOw
   return rows.sort(byWeight).slice(0, rowsOfField);
 }
 
-// Skips fields whose values rarely repeat, such as IDs and measurements.
+// Skips fields whose values rarely repeat, such as IDs and measurements, and fields that are named after an ID.
 function worthCounting(fields: readonly Field[]): string[] {
   const top = (f: Field) => f.values[0]?.lines ?? 0;
-  return fields.filter((f) => top(f) > Math.max(1, 0.01 * f.lines)).sort((a, b) => top(b) - top(a)).map((f) => f.name);
+  const isMeaningful = ({ name, values }: Field) => !opaque.test(name) && !values.every((v) => isFragment(v.value));
+  return fields.filter((f) => top(f) > Math.max(1, 0.01 * f.lines) && isMeaningful(f)).sort((a, b) => top(b) - top(a)).map((f) => f.name);
 }
 
 const onlyValue = (of?: Tally) => (of?.values.length === 1 && of.values[0]!.lines === of.total ? of.values[0]!.value : undefined);

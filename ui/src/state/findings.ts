@@ -10,6 +10,7 @@ import { withCondition } from "../search/condition.ts";
 import { fixed } from "../search/range.ts";
 import type { Search } from "../search/search.ts";
 import { textOf, type Term } from "../search/terms.ts";
+import { withBaselines } from "./baseline.ts";
 import { keepExamining, reported, shownReport } from "./examined.ts";
 import { go, results } from "./page.ts";
 import { alreadyParsed, parse } from "./parsing.ts";
@@ -35,6 +36,7 @@ export async function findChanges(of: Results, stale: AbortSignal): Promise<Coun
   const { compare } = of.search.view;
   const against = compare.endsWith("d") ? compare : "before";
   const answer = await askCounted(ask("changes", of.search, { ...fixed(of.search, of.covered()), ...disksOnly, against }), readReport, stale);
+  if (answer.value && !stale.aborted) answer.value = await withBaselines(answer.value, of.search, stale);
   const { findings = [], newErrors = [] } = answer.value ?? {};
   if (stale.aborted) return answer;
   latestReport.value = answer.value;

@@ -1,9 +1,8 @@
 // Loads the patterns of a search, and filters the search by pattern.
 
 import { askCounted } from "../node/counted.ts";
-import { readHistogram, sum } from "../node/histogram.ts";
 import { readPatterns, type Pattern, type Patterns, type Since } from "../node/patterns.ts";
-import { ask, disksOnly } from "../search/ask.ts";
+import { ask } from "../search/ask.ts";
 import { onlyPattern, withoutPattern } from "../search/pattern_condition.ts";
 import { fixed, windowMs, type Range } from "../search/range.ts";
 import type { Search } from "../search/search.ts";
@@ -14,12 +13,25 @@ import { rememberPattern } from "./pattern_names.ts";
 
 export const periods = ["1h", "1d", "7d"] as const; // The periods that the "new since" menu offers.
 const patternsMax = 200;
-const newVersionLines = 5; // A version needs at least this many lines to count as new.
 
 const periodOf = (since: string) => periods.find((p) => p === since);
 
-export const countPatterns: Counter<Patterns> = (s, range, stale, show) =>
-  askCounted(patternsUrl(s, range), readPatterns, stale, show);
+export const isDebug = ({ level }: Pattern): boolean => level === "debug" || level === "trace";
+export const isError = ({ level }: Pattern): boolean => level === "error" || level === "fatal";
+
+export const countPatterns: Counter<Patterns> = (s, range, stale, show) => {
+  const read = (answer: unknown) => {
+    const found = readPatterns(answer);
+    return found && s.view.rank === "weight" ? { ...found, shown: errorsBeforeDebug(found.shown) } : found;
+  };
+  return askCounted(patternsUrl(s, range), read, stale, show);
+};
+
+// The node ranks a debug pattern first if it has risen steeply enough, but it is never more notable than an error.
+function errorsBeforeDebug(all: readonly Pattern[]): Pattern[] {
+  const top = all.slice(0, all.map(isError).lastIndexOf(true) + 1);
+  return [...top.filter((p) => !isDebug(p)), ...top.filter(isDebug), ...all.slice(top.length)];
+}
 
 // With "new since", the node counts from that time and does not accept `from`. A period such as "1h" is measured back
 // from the end of the range.
@@ -33,21 +45,6 @@ export function patternsUrl(s: Search, range: Range): string {
   p.delete("from");
   p.set("new_since", period && !Number.isNaN(range.to) ? new Date(range.to - windowMs(period)).toISOString() : since);
   return `${route}?${p.toString()}`;
-}
-
-export const countVersions: Counter<string[]> = (s, range, stale) =>
-  askCounted(ask("histogram", s, { ...fixed(s, range), ...disksOnly, by: "version", limit: String(patternsMax) }), newestVersions, stale);
-
-// Returns the versions, most recently introduced first. A version that rarely logs counts as old, because it may have
-// been running before its first line in the range.
-function newestVersions(answer: unknown): string[] {
-  const appeared = (counts: readonly number[]) => {
-    const first = counts.findIndex((n) => n > 0);
-    const expectedBefore = (sum(counts) * first) / (counts.length - first);
-    return Math.min(sum(counts), expectedBefore) >= newVersionLines ? first : 0;
-  };
-  const versions = Object.entries(readHistogram(answer)?.levels ?? {}).filter(([version]) => version);
-  return versions.sort(([, a], [, b]) => appeared(b) - appeared(a)).map(([version]) => version);
 }
 
 // Converts the "new since" text to the API's syntax. "1.4.2" is treated as a version, although it could be a date.

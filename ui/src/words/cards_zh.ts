@@ -5,6 +5,9 @@ import { zh } from "./zh.ts";
 Object.assign(zh, {
   "Nothing stands out": "未见异常",
   "Compared with {time}": "对比时段：{time}",
+  "Compared with {time} unless noted": "对比时段：{time}（另有注明的除外）",
+  "{figures} (baseline {time})": "{figures}（对比 {time}）",
+  "The baseline has no matching lines to compare with": "对比时段内没有匹配的日志",
   "There is too little history to compare with.": "历史日志太少，暂时无法判断。",
   "This node runs an older version that cannot detect changes.": "此节点版本较旧，无法判断。",
   "Rare patterns and values were left out": "少见的模式和值未计入",

@@ -171,7 +171,7 @@ test("incident: the comparison view hides the fields that restate the search, bu
     const rows = (await differences(w)).join("\n");
     assert.doesNotMatch(rows, hidden);
     assert.match(rows, shown);
-    await w.text(".tab .summary", /Implied by the search and hidden: \w/);
+    await w.text(".tab .omitted-fields", /Implied by the search and hidden: \w/);
   }
   await w.close();
 });

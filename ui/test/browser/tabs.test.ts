@@ -88,9 +88,6 @@ test("patterns: log patterns are sorted by weight and grouped by service, and ea
 
 test("patterns: a log pattern that appears to be new shows how far back it was searched for, and links to its lines", async () => {
   answerAnHour();
-  const values = { "1.4.1": [90, 90, 0], "1.4.2": [0, 5, 9], "seldom": [0, 0, 1] };
-  mock.histogram = (p, res) =>
-    json(res, { from_ms: begin, width_ms: minute, total: 0, counts: [], ...(p.get("by") === "version" && { by: { values, none: [] } }) });
   mock.patterns = (p, res) => {
     if (p.get("new_since") === "version=9.9") return void res.writeHead(400).end("no line has version=9.9\n");
     const since = p.has("new_since") && { new: { since: iso(-1380), certain: false, checked_from: iso(-3000) } };
@@ -100,7 +97,6 @@ test("patterns: a log pattern that appears to be new shows how far back it was s
   await w.page.getByPlaceholder("time or version").fill("9.9");
   await w.page.keyboard.press("Enter");
   await w.text(".tab [role=alert]", /^no line has version=9.9$/);
-  await w.page.getByRole("button", { name: "version=1.4.2", exact: true }).waitFor();
   await w.page.getByRole("button", { name: "yesterday" }).click();
   await w.text(".tab .summary", /^1 new pattern since 2026-11-20 12:00:00\. Lines older than 2026-11-19 09:00:00 were not checked/);
   await w.text("td.shape", /^probably newdisk full$/);

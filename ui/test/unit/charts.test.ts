@@ -13,7 +13,7 @@ import { everySpan } from "../../src/search/spans.ts";
 import { unitOf } from "../../src/search/statistic.ts";
 import type { View } from "../../src/search/view.ts";
 import { tableOf, withCurves } from "../../src/state/numbers.ts";
-import { groupingFields, numericFields } from "../../src/state/numeric_fields.ts";
+import { groupingFields, hasMeasurement, numericFields } from "../../src/state/numeric_fields.ts";
 import { countsBehind } from "../../src/state/shadow.ts";
 import { growth, measured } from "../../src/words/quantities.ts";
 
@@ -95,6 +95,8 @@ test("numbers: when suggesting fields to chart, the UI lists durations first and
   const field = (name: string, ...values: string[]): Field => ({ name, lines: 100, exact: false, values: values.map((value) => ({ value, lines: 45 })) });
   const all = [field("user.id", "7"), field("size", "3kB"), field("ip", "10.0.0.1"), field("wait", "1m2.5s"), field("path", "/"), field("tier", "a", "b")];
   assert.deepEqual(numericFields(all), ["wait", "size", "user.id"]);
+  const meaningless = [field("data", "1073741823"), field("seatType", "2", "3"), field("create_time", "1797760800"), field("id.orig_p", "443"), field("percent", "1.0")];
+  assert.deepEqual([hasMeasurement(meaningless), hasMeasurement([field("queueDepth", "4", "9", "2")])], [false, true]);
   assert.deepEqual(groupingFields(all, "wait").slice(0, 2), ["path", "tier"]);
 });
 

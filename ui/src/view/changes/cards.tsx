@@ -2,7 +2,7 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { Fact, Finding } from "../../node/findings.ts";
+import type { Fact, Finding, Report } from "../../node/findings.ts";
 import { folded, sameLines, shownReport } from "../../state/examined.ts";
 import { findChanges, linesOf, openLines } from "../../state/findings.ts";
 import { useLoaded } from "../../state/loaded.ts";
@@ -16,7 +16,7 @@ import { Spark } from "../spark.tsx";
 import { adoptStyles } from "../styles.ts";
 import { shortcoming } from "../tabs/shortcoming.tsx";
 import { fold, useFolding, useReleasedSpace } from "./fold.ts";
-import { causeOf, eventText, figuresOf, partsOf, severityOf, slowElsewhere, timeOf, titleOf, verdictOf } from "./texts.ts";
+import { causeOf, comparisonOf, eventText, figuresOf, partsOf, severityOf, slowElsewhere, timeOf, titleOf, verdictOf } from "./texts.ts";
 import styles from "./cards.css?inline";
 
 adoptStyles(styles);
@@ -65,14 +65,14 @@ export function Cards(): JSX.Element {
         )}
       </div>
       <ol onClick={(e) => (e.target as Element).closest("button") && (folded.value = true)}>
-        {cards.map((f) => <Card f={f} all={findings} of={answer!.of} inFull={inFull} />)}
+        {cards.map((f) => <Card f={f} report={answer!.value!} of={answer!.of} inFull={inFull} />)}
         {errors.length > 0 && (
           <li class="errors" style={{ "--span": free > 0 ? free : cardsMax }}>
             <i>{cards.length > 0 ? t("Other new errors") : t("New errors")}</i>
             {errors.map((f) => (
-              <Lead to={f} of={answer!.of} title={joined(titleOf(f), figuresOf(f), timeOf(f))}>
+              <Lead to={f} of={answer!.of} title={joined(titleOf(f), comparisonOf(f, answer!.value!), timeOf(f))}>
                 <LineText text={`${f.service}: ${inFull ? f.summary : causeOf(f, narrow.value ? 45 : medium.value ? 60 : 55 * free)}`} />
-                {inFull && <i> · {joined(figuresOf(f), timeOf(f))}</i>}
+                {inFull && <i> · {joined(comparisonOf(f, answer!.value!), timeOf(f))}</i>}
               </Lead>
             ))}
           </li>
@@ -114,11 +114,11 @@ function FittedExample({ fact }: { fact: Fact }): JSX.Element {
   return <code ref={box}>{exampleRows([...partsOf(fact).slice(-3, -1), causeOf(fact, chars)])}</code>;
 }
 
-function Card({ f, all, of, inFull }: { f: Finding; all: readonly Finding[]; of: Results; inFull: boolean }): JSX.Element {
+function Card({ f, report, of, inFull }: { f: Finding; report: Report; of: Results; inFull: boolean }): JSX.Element {
   const row = (label: string, text: string) => <><i>{label}</i> <span><LineText text={text} /></span></>;
   const events = f.justBefore.map((e) => <Lead to={e} of={of} title={eventText(e)}>{row(t("Preceded by:"), eventText(e))}</Lead>);
   const shared = f.shared.length > 0 && <p>{row(t("In common:"), joined(...f.shared))}</p>;
-  const slow = slowElsewhere(f, all);
+  const slow = slowElsewhere(f, report.findings);
   // If the slowdown belongs to another finding, only that finding shows its example.
   const symptoms = new Set(slow ? [slow, ...f.symptoms] : f.symptoms);
   const details = () => [events, shared, [...symptoms].map((s) => (
@@ -128,11 +128,11 @@ function Card({ f, all, of, inFull }: { f: Finding; all: readonly Finding[]; of:
   ))];
   return (
     <li class={f.slower || f.kind === "silent" ? "measured" : ""} style={{ "--level": `var(--level-${severityOf(f)})` }}>
-      <Lead class="gist" to={f} of={of} title={titleOf(f)}>
+      <Lead class="gist" to={f} of={of} title={joined(titleOf(f), comparisonOf(f, report))}>
         <b><LineText text={titleOf(f)} /></b>
         <Spark counts={f.counts} />
         {inFull ? <code>{exampleRows(partsOf(f))}</code> : <FittedExample fact={f} />}
-        <span>{figuresOf(f)}</span>
+        <span>{comparisonOf(f, report)}</span>
         <time>{timeOf(f)}</time>
       </Lead>
       {inFull ? details() : slow ? <Lead to={slow} of={of} title={titleOf(slow)}>{row(t("Meanwhile:"), titleOf(slow))}</Lead> : (events[0] ?? shared)}

@@ -72,6 +72,24 @@ export function figuresOf({ slower: s, lines, usualLines }: Finding): string {
   return t("{now}, usually {usual}", { now, usual });
 }
 
+// Returns the finding's baseline if it differs from the report's, and "" otherwise.
+function ownBaseline({ baseline }: Finding, report: Report): string {
+  const own = baseline ? between(baseline.from, baseline.to) : "";
+  return own === between(report.usualFrom, report.usualTo) ? "" : own;
+}
+
+export function comparisonOf(f: Finding, report: Report): string {
+  const time = ownBaseline(f, report);
+  return time ? t("{figures} (baseline {time})", { figures: figuresOf(f), time }) : figuresOf(f);
+}
+
+function baselineText(report: Report): string {
+  const time = between(report.usualFrom, report.usualTo);
+  if (report.lacksUsualLines) return t("The baseline has no matching lines to compare with");
+  const differs = [...report.findings, ...report.newErrors].some((f) => ownBaseline(f, report));
+  return differs ? t("Compared with {time} unless noted", { time }) : t("Compared with {time}", { time });
+}
+
 export const timeOf = ({ since, until }: Finding): string => (until ? between(since, until) : t("since {time}", { time: minuteOf(since) }));
 
 export const eventText = ({ since, service, value, summary, similarLines }: Fact): string =>
@@ -85,8 +103,8 @@ export function verdictOf(answer: Counted<Report>, brief = false): string {
   if (report.history === "too_little") return problem || t("There is too little history to compare with.");
   const caveats = joined(report.coarse && t("Rare patterns and values were left out"), report.sampled && t("Durations and percentages are estimates"));
   return joined(
-    problem || (report.findings.length + report.newErrors.length === 0 && t("Nothing stands out")),
-    t("Compared with {time}", { time: between(report.usualFrom, report.usualTo) }),
+    problem || (report.findings.length + report.newErrors.length === 0 && !report.lacksUsualLines && t("Nothing stands out")),
+    baselineText(report),
     caveats && brief ? t("approximate") : caveats,
   );
 }

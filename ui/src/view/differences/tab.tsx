@@ -53,18 +53,28 @@ export function DifferencesTab(): JSX.Element {
         {state === "counting" ? t("counting …") : value && summaryOf(value)}
       </p>
       {value && value.rows.length + value.ofRequests.length > 0 && <Shares {...value} />}
+      {state === "done" && value && value.otherLines > 0 && value.hidden.length + value.skipped.length > 0 && <Omitted {...value} />}
       {asksForAll(of.search) && !zoomedOut.value && <p>{t("Search, or drag across the chart, to compare the selected lines with the rest.")}</p>}
     </>
   );
 }
 
-function summaryOf({ rows, ofRequests, lines, otherLines, hidden, skipped }: Differences): string {
+function summaryOf({ rows, ofRequests, lines, otherLines }: Differences): string {
   if (lines === 0 || otherLines <= 0) return t("There are no lines to compare.");
   return joined(
     rows.length + ofRequests.length === 0 && t("Nothing stands out"),
     t("{lines} compared with {others}", { lines: lineCount(lines), others: lineCount(otherLines) }),
-    hidden.length > 0 && t("Implied by the search and hidden: {fields}", { fields: joined(...hidden) }),
-    skipped.length > 0 && t("Not compared: {fields}", { fields: joined(...skipped) }),
+  );
+}
+
+function Omitted({ hidden, skipped }: Differences): JSX.Element {
+  return (
+    <p class="omitted-fields">
+      <LineText text={joined(
+        hidden.length > 0 && t("Implied by the search and hidden: {fields}", { fields: joined(...hidden) }),
+        skipped.length > 0 && t("Not compared: {fields}", { fields: joined(...skipped) }),
+      )} />
+    </p>
   );
 }
 

@@ -30,7 +30,7 @@ export function NumbersTab(): JSX.Element {
   const view = shownView.value;
   const counter: Counter<Numbers> = (s, ...rest) => countNumbers({ ...s, view }, ...rest);
   const lacksField = needsField(view.stat) && !view.field;
-  const answer = useCounted(of, lacksField ? undefined : counter, [needsField(view.stat) && view.field]);
+  const answer = useCounted(of, lacksField ? undefined : counter, [view.stat, needsField(view.stat) && view.field]);
   const numbers = answer.value;
   return (
     <>
@@ -64,7 +64,7 @@ function skippedText(n: number): string {
 // `unit` is undefined until there are numeric results.
 function Options({ view: { stat, field, condition, by }, unit }: { view: View; unit?: string }): JSX.Element {
   const buttonsMax = narrow.value ? 3 : 4;
-  const choose = (part: Partial<View>) => changeView({ field, ...part });
+  const choose = (part: Partial<View>) => changeView({ stat, field, ...part });
   const fieldsFor = (of: Statistic) => (of === "distinct" ? groupingFields : numericFields)(groupableFields.value);
   const fieldFor = (to: Statistic) => ((to === "distinct") === (stat === "distinct") ? field : (fieldsFor(to).find((name) => name !== by) ?? ""));
   return (

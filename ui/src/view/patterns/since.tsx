@@ -3,16 +3,22 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { moment } from "../../search/clock.ts";
-import { useCounted } from "../../state/counted.ts";
+import { useCounted, type Counter } from "../../state/counted.ts";
 import { fields } from "../../state/fields.ts";
 import { results } from "../../state/page.ts";
-import { countVersions, periods, showNewSince, typedSince } from "../../state/patterns.ts";
+import { periods, showNewSince, typedSince } from "../../state/patterns.ts";
+import { newVersions } from "../../state/versions.ts";
 import { t, text } from "../../words/words.ts";
 import { Choices } from "../choices.tsx";
 import { Form, TextInput } from "../controls.tsx";
 
 const periodNames: Record<string, string> = { "1h": text("an hour ago"), "1d": text("yesterday"), "7d": text("a week ago") };
 const versionsMax = 10;
+
+const countVersions: Counter<string[]> = async (s, range, stale) => {
+  const deployed = await newVersions(s, ["version"], range, stale, true);
+  return { state: "done", value: [...new Set(deployed.reverse().map((v) => v.value))] };
+};
 
 function sinceName(since: string): string {
   if (Object.hasOwn(periodNames, since)) return t(periodNames[since]!);

@@ -5,6 +5,8 @@ import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { Pattern } from "../../node/patterns.ts";
 import { localTime, moment } from "../../search/clock.ts";
+import { isDebug, isError } from "../../state/patterns.ts";
+import { patternHeadingEnd } from "../../text/pattern_heading.ts";
 import { LineText } from "../../text/line_view.tsx";
 import { growth } from "../../words/quantities.ts";
 import { number, t } from "../../words/words.ts";
@@ -47,7 +49,7 @@ export function PatternTable(props: PatternTableProps): JSX.Element {
         </tr>
       </thead>
       {services.length > 1 ? (
-        services.map((name) => <Service key={name} {...props} name={name} patterns={patterns.filter((p) => serviceOf(p) === name)} />)
+        services.map((name) => <Service key={name} {...props} name={name} hidesDebug={patterns.some(isError)} patterns={patterns.filter((p) => serviceOf(p) === name)} />)
       ) : (
         <tbody>{patterns.map((p) => <PatternRow {...props} of={p} services={p.services} />)}</tbody>
       )}
@@ -58,9 +60,11 @@ export function PatternTable(props: PatternTableProps): JSX.Element {
 const serviceOf = (p: Pattern) => p.services[0] ?? "";
 
 // Shows only a service's first few patterns by default, so that one noisy service does not hide the others.
-function Service({ name, ...props }: PatternTableProps & { name: string }): JSX.Element {
+// With `hidesDebug`, these exclude debug patterns, which would otherwise appear above the next service's errors.
+function Service({ name, hidesDebug, ...props }: PatternTableProps & { name: string; hidesDebug: boolean }): JSX.Element {
   const [all, setAll] = useState(false);
-  const more = props.patterns.length - perService;
+  const first = props.patterns.filter((p) => !hidesDebug || !isDebug(p) || props.patterns.every(isDebug)).slice(0, perService);
+  const more = props.patterns.length - first.length;
   return (
     <tbody>
       <tr role="row" class="service-name">
@@ -69,7 +73,7 @@ function Service({ name, ...props }: PatternTableProps & { name: string }): JSX.
           {more > 0 && <Button aria-expanded={all} onClick={() => setAll(!all)}>{all ? t("Show fewer") : t("Show all {n}", { n: props.patterns.length })}</Button>}
         </th>
       </tr>
-      {props.patterns.slice(0, all ? undefined : perService).map((p) => <PatternRow {...props} of={p} services={p.services.length > 1 ? p.services : []} />)}
+      {(all ? props.patterns : first).map((p) => <PatternRow {...props} of={p} services={p.services.length > 1 ? p.services : []} />)}
     </tbody>
   );
 }
@@ -107,13 +111,18 @@ function briefly(ms: number): string {
   return full.startsWith(year) ? full.slice(year.length, -3) : full;
 }
 
-function Shape({ of: { text, isNew }, services }: { of: Pattern; services: readonly string[] }): JSX.Element {
+const withVariables = (text: string) => text.split(variable).map((part, i) => <>{i > 0 && <var>*</var>}<LineText text={part} /></>);
+
+// As in a row of the list, the heading follows the message.
+function Shape({ of: { text, example, isNew }, services }: { of: Pattern; services: readonly string[] }): JSX.Element {
+  const start = patternHeadingEnd(text, example);
   return (
     <div>
       {isNew && <b class={`badge ${isNew}`}>{isNew === "certain" ? t("new") : t("probably new")}</b>}
       {services.length > 0 && <small><LineText text={services.join(", ")} /> </small>}
       {text === "" && <i>{t("empty")}</i>}
-      {text.split(variable).map((part, i) => <>{i > 0 && <var>*</var>}<LineText text={part} /></>)}
+      {withVariables(text.slice(start))}
+      {start > 0 && <span class="heading"> · {withVariables(text.slice(0, start).trimEnd())}</span>}
     </div>
   );
 }
