@@ -7,7 +7,7 @@ import { lackOf } from "../node/login.ts";
 import { learnNames } from "../node/names.ts";
 import { readStatus, type ClusterState } from "../node/status.ts";
 import { lacksNodes } from "./notices.ts";
-import { panel } from "./panel.ts";
+import { panel } from "./navigation.ts";
 import { poll } from "./visibility.ts";
 
 const oftenMs = 5_000;

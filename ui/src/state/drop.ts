@@ -10,7 +10,7 @@ import type { Search } from "../search/search.ts";
 import { changes, withAdminToken } from "./changes.ts";
 import { usePlanned } from "./keep.ts";
 import { useLoaded } from "./loaded.ts";
-import { panel } from "./panel.ts";
+import { panel } from "./navigation.ts";
 
 export const dropDraft = signal<DropDraft>({});
 

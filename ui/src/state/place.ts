@@ -7,7 +7,7 @@ import type { Range } from "../search/range.ts";
 import type { Search } from "../search/search.ts";
 import { functionOf, needsField } from "../search/statistic.ts";
 import type { Typed } from "../standing/typed.ts";
-import { panel } from "./panel.ts";
+import { panel } from "./navigation.ts";
 import { standing } from "./standing.ts";
 import { shownView } from "./view.ts";
 

@@ -6,7 +6,7 @@ import { computed, signal, type ReadonlySignal } from "@preact/signals";
 import { getJson, missingAccess } from "../node/ask.ts";
 import { readStanding, unresolved, type AllStanding, type Fired, type Standing } from "../node/standing.ts";
 import { signedIn } from "./login.ts";
-import { panel } from "./panel.ts";
+import { panel } from "./navigation.ts";
 import { poll } from "./visibility.ts";
 
 const everyMs = 15_000;

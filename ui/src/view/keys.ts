@@ -5,7 +5,7 @@ import { listen } from "../base/wait.ts";
 import { tabs } from "../search/view.ts";
 import { boardName } from "../state/board.ts";
 import { busy, stop } from "../state/page.ts";
-import { panel } from "../state/panel.ts";
+import { panel } from "../state/navigation.ts";
 import { openAll } from "../state/place.ts";
 import { choose, settings } from "../state/settings.ts";
 import { standing } from "../state/standing.ts";

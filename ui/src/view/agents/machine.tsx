@@ -10,7 +10,7 @@ import { emptySearch } from "../../search/search.ts";
 import { fleet, inputNamed, openedAgent } from "../../state/agents.ts";
 import { agentsPlace } from "../../state/agents_place.ts";
 import { go } from "../../state/page.ts";
-import { closePanel } from "../../state/panel.ts";
+import { closePanel } from "../../state/navigation.ts";
 import { LineText } from "../../text/line_view.tsx";
 import { bytes, lasting, rounded } from "../../words/quantities.ts";
 import { andMore, joined, lineCount, number, t } from "../../words/words.ts";

@@ -11,7 +11,7 @@ import { openBoard } from "../../state/board.ts";
 import { summarise } from "../../state/fields.ts";
 import { showNotice } from "../../state/notices.ts";
 import { results } from "../../state/page.ts";
-import { closePanel } from "../../state/panel.ts";
+import { closePanel } from "../../state/navigation.ts";
 import { pin, useSaved } from "../../state/saved.ts";
 import { savedAddress } from "../../state/searches.ts";
 import { settings } from "../../state/settings.ts";

@@ -3,7 +3,7 @@
 import type { ComponentChildren, JSX } from "preact";
 import { firstProblem } from "../../state/banner.ts";
 import { cluster } from "../../state/cluster.ts";
-import { panel, type Panel } from "../../state/panel.ts";
+import { panel, type Panel } from "../../state/navigation.ts";
 import { capitalized } from "../../node/said.ts";
 import { andMore, t, text } from "../../words/words.ts";
 import { Button, withCode } from "../controls.tsx";

@@ -1,7 +1,7 @@
 // Lists the panels by name, including those that have no button of their own in the toolbar.
 
 import type { JSX } from "preact";
-import { panel } from "../../state/panel.ts";
+import { panel } from "../../state/navigation.ts";
 import { openAll } from "../../state/place.ts";
 import { standing } from "../../state/standing.ts";
 import { t } from "../../words/words.ts";

@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import type { ClusterState } from "../../node/status.ts";
 import { localTime } from "../../search/clock.ts";
-import { panel } from "../../state/panel.ts";
+import { panel } from "../../state/navigation.ts";
 import { bytes, dollars } from "../../words/quantities.ts";
 import { joined, t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";

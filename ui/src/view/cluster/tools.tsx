@@ -6,7 +6,7 @@ import { sessionName } from "../../node/session.ts";
 import type { Level } from "../../node/status.ts";
 import { expanded, hasDismissed, toggleBanner } from "../../state/banner.ts";
 import { cluster, responds } from "../../state/cluster.ts";
-import { panel, type Panel } from "../../state/panel.ts";
+import { panel, type Panel } from "../../state/navigation.ts";
 import { compact } from "../../state/settings.ts";
 import { ofNodes } from "../../words/quantities.ts";
 import { t, text } from "../../words/words.ts";

@@ -3,7 +3,7 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { useCallback, useRef } from "preact/hooks";
-import { closePanel } from "../../state/panel.ts";
+import { closePanel } from "../../state/navigation.ts";
 import { t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";
 import { Boundary } from "./boundary.tsx";

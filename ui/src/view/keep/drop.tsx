@@ -7,7 +7,7 @@ import type { DropDraft, DropPlan } from "../../node/drop.ts";
 import { said } from "../../node/said.ts";
 import { dateAndTime } from "../../search/clock.ts";
 import { changeDropRule, draftDropRule, dropDraft, useDropPlan, useDropRules } from "../../state/drop.ts";
-import { closePanel, panel } from "../../state/panel.ts";
+import { closePanel, panel } from "../../state/navigation.ts";
 import { bytes } from "../../words/quantities.ts";
 import { number, t } from "../../words/words.ts";
 import { Button, Cell, Form, Table, TextInput, withCode } from "../controls.tsx";

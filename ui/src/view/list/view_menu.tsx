@@ -5,7 +5,7 @@ import { sortOf } from "../../search/sort.ts";
 import { examined, showChanges } from "../../state/examined.ts";
 import { countOverTime } from "../../state/histogram.ts";
 import { change, results } from "../../state/page.ts";
-import { panel } from "../../state/panel.ts";
+import { panel } from "../../state/navigation.ts";
 import { choose, compact, settings } from "../../state/settings.ts";
 import { t } from "../../words/words.ts";
 import { Button } from "../controls.tsx";

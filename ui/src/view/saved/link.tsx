@@ -5,7 +5,7 @@ import { queryOf, titleOf, type Saved } from "../../node/saved.ts";
 import { fromAddress, toAddress, type Search } from "../../search/search.ts";
 import { boardAddress, openBoard } from "../../state/board.ts";
 import { go } from "../../state/page.ts";
-import { closePanel } from "../../state/panel.ts";
+import { closePanel } from "../../state/navigation.ts";
 import { LineText } from "../../text/line_view.tsx";
 import { describe } from "./describe.ts";
 

@@ -5,7 +5,7 @@ import { useState } from "preact/hooks";
 import { titleChars } from "../../node/saved.ts";
 import { fromAddress } from "../../search/search.ts";
 import { results } from "../../state/page.ts";
-import { panel } from "../../state/panel.ts";
+import { panel } from "../../state/navigation.ts";
 import { saveSearch, takeSearchesAlong, useSaved } from "../../state/saved.ts";
 import { forget, inBrowser, savedAddress } from "../../state/searches.ts";
 import { t } from "../../words/words.ts";

@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { browserZone } from "../../search/clock.ts";
-import { panel } from "../../state/panel.ts";
+import { panel } from "../../state/navigation.ts";
 import { openAll } from "../../state/place.ts";
 import { choose, settings, themes, type Settings as Chosen } from "../../state/settings.ts";
 import { standing } from "../../state/standing.ts";

@@ -10,7 +10,7 @@ import { asksForAll } from "../../search/search.ts";
 import { countFields, fields, hasOneValue, sampledFields, sampledLines, summarise } from "../../state/fields.ts";
 import { useLoaded } from "../../state/loaded.ts";
 import { results } from "../../state/page.ts";
-import { closePanel, panel } from "../../state/panel.ts";
+import { closePanel, panel } from "../../state/navigation.ts";
 import { choose, compact, settings } from "../../state/settings.ts";
 import { number, t } from "../../words/words.ts";
 import { buttonsIn, leftRight, moveFocus, setTabStop, upDown } from "../arrows.ts";

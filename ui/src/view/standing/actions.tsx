@@ -8,7 +8,7 @@ import { said } from "../../node/said.ts";
 import type { DocumentVersion, Hold, Standing } from "../../node/standing.ts";
 import { mute, pause, resume, sendTest, unmute, type Delivery } from "../../state/alert_controls.ts";
 import { removeStanding } from "../../state/changes.ts";
-import { panel } from "../../state/panel.ts";
+import { panel } from "../../state/navigation.ts";
 import { editStanding, place } from "../../state/place.ts";
 import { LineText } from "../../text/line_view.tsx";
 import { t } from "../../words/words.ts";

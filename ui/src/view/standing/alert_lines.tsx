@@ -13,7 +13,7 @@ import { alertParams, causingLines, countedLines, inRange } from "../../standing
 import { ruleOf } from "../../standing/rule.ts";
 import { useJudged, useLatestLines } from "../../state/loaded_panels.ts";
 import { go } from "../../state/page.ts";
-import { closePanel } from "../../state/panel.ts";
+import { closePanel } from "../../state/navigation.ts";
 import { LineText } from "../../text/line_view.tsx";
 import { withoutCr } from "../../text/visible.ts";
 import { andMore, t } from "../../words/words.ts";

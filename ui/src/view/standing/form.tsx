@@ -6,7 +6,7 @@ import type { SaveResult } from "../../node/documents.ts";
 import { text } from "../../node/json.ts";
 import { documentOf, typedOf, type Typed } from "../../standing/typed.ts";
 import { saveStanding } from "../../state/changes.ts";
-import { closePanel } from "../../state/panel.ts";
+import { closePanel } from "../../state/navigation.ts";
 import { editStanding, place, type Draft } from "../../state/place.ts";
 import { LineText } from "../../text/line_view.tsx";
 import { t } from "../../words/words.ts";

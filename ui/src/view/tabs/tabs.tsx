@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { tabs, type Tab } from "../../search/view.ts";
 import { results } from "../../state/page.ts";
-import { panel } from "../../state/panel.ts";
+import { panel } from "../../state/navigation.ts";
 import { compact } from "../../state/settings.ts";
 import { changeView } from "../../state/view.ts";
 import { t, text } from "../../words/words.ts";
