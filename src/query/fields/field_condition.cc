@@ -67,13 +67,14 @@ constexpr std::array spelled_signs{
     spelled_sign{"<", sign::less},           spelled_sign{">", sign::greater},
 };
 
-// Keeps the cause of `why` if it has one, because that is more specific.
-error wrong_condition(std::string_view text, error why) {
-  if (!has_cause(why, invalid_query_cause)) why = with_query_problem(std::move(why), "condition");
-  error_cause cause = *why.cause;
+// Keeps the cause of `flaw` if it has one, because that is more specific.
+error wrong_condition(std::string_view text, error flaw) {
+  if (!has_cause(flaw, invalid_query_cause))
+    flaw = with_query_problem(std::move(flaw), "condition");
+  error_cause cause = *flaw.cause;
   cause.values["condition"] = excerpt(text);
   return at_parameter("where",
-                      with_cause(fail(errc::invalid, excerpt(text) + ": " + why.what), cause));
+                      with_cause(fail(errc::invalid, excerpt(text) + ": " + flaw.what), cause));
 }
 
 error wrong_condition(std::string_view text, const std::string& why) {

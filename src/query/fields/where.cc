@@ -82,8 +82,9 @@ search_state either_set(const search_state& a, const search_state& b) {
 result<where_clause> where_clause::make(const std::vector<std::string>& conditions,
                                         bool ignore_case, const extraction& extracted) {
   if (conditions.size() > conditions_max) {
-    const std::string why = "at most " + std::to_string(conditions_max) + " conditions are allowed";
-    return at_parameter("where", with_query_problem(fail(errc::invalid, why), "size"));
+    const std::string text =
+        "at most " + std::to_string(conditions_max) + " conditions are allowed";
+    return at_parameter("where", with_query_problem(fail(errc::invalid, text), "size"));
   }
   where_clause all;
   for (const std::string& text : conditions) {
@@ -101,9 +102,9 @@ result<where_clause> where_clause::make(const std::vector<std::string>& conditio
 
 result<> where_clause::set_search(std::shared_ptr<const search_filter> search) {
   if (conditions_.size() == conditions_max) {
-    const std::string why = "at most " + std::to_string(conditions_max - 1) +
-                            " conditions can be combined with this search";
-    return with_query_problem(fail(errc::invalid, why), "size");
+    const std::string text = "at most " + std::to_string(conditions_max - 1) +
+                             " conditions can be combined with this search";
+    return with_query_problem(fail(errc::invalid, text), "size");
   }
   for (std::size_t i = 0; i < search->size(); ++i) {
     const field_condition* const c = search->condition(i);

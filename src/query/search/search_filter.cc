@@ -177,10 +177,10 @@ class search_filter::builder {
   result<> add(one_test test, const search_term& term, search_node& parent) {
     const std::size_t number = out_.tests_.size();
     if (number == search_tests_max) {
-      const std::string why = "the search has more than " + std::to_string(search_tests_max) +
-                              " terms that are in brackets, are joined by OR or contain a colon "
-                              "(terms with a colon count twice)";
-      return with_query_problem(fail(errc::invalid, why), "size");
+      const std::string text = "the search has more than " + std::to_string(search_tests_max) +
+                               " terms that are in brackets, are joined by OR or contain a colon "
+                               "(terms with a colon count twice)";
+      return with_query_problem(fail(errc::invalid, text), "size");
     }
     const test_bits bit = bit_of_test(number);
     if (!test.condition) out_.texts_ |= bit;

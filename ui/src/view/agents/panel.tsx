@@ -19,7 +19,10 @@ import { Machines } from "./machines.tsx";
 import { Tags } from "./tags.tsx";
 import { stateNames } from "./texts.ts";
 import "../standing/standing.css";
-import "./agents.css";
+import { adoptStyles } from "../styles.ts";
+import styles from "./agents.css?inline";
+
+adoptStyles(styles);
 
 export function AgentsPanel(): JSX.Element {
   useEffect(() => watchAgents(openedMachine), []);
