@@ -428,7 +428,7 @@ const gapsZh: Record<string, string> = {
   node_down: "离线",
   node_left: "退出集群",
   node_replaced: "已离线，其地址已被另一个节点使用",
-  node_failed: "未返回结果（{text}）",
+  node_failed: "未返回结果",
   unknown_nodes: "集群中可能有本节点尚不知道的节点或数据（{text}）",
   unreadable: "部分文件已损坏、丢失或无法访问（{text}）",
   clock_skew: "时钟不准（{text}）",

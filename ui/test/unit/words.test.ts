@@ -73,7 +73,7 @@ test("words: a gap in a result is translated from its details, and keeps the fac
   words.value = zh;
   assert.deepEqual(shown(), [
     "接收节点 N3（10.0.0.3:7650）：自 2026-12-21 09:50:00 起离线；可能缺少 2026-12-21 09:43:00 之后的日志",
-    "接收节点 N3（10.0.0.3:7650）：未返回结果（timed out）",
+    "接收节点 N3（10.0.0.3:7650）：未返回结果",
     "newer",
   ]);
 });
