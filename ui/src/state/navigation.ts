@@ -15,6 +15,12 @@ export function closePanel(): void {
   panel.value = undefined;
 }
 
+// On a phone, the details of a line cover the list, so Back closes them like a dialog. While they are open, this holds
+// the function that closes them.
+export const closeCoveringLine = signal<(() => void) | undefined>(undefined);
+
+type Layer = Panel | "line";
+
 const agentsHash = "#agents"; // This is the only dialog that a link can open by its name.
 
 let query = "";
@@ -48,13 +54,13 @@ export function restoreLink(link: string): void {
   history.replaceState(null, "", location.pathname + link);
 }
 
-function write(method: "pushState" | "replaceState", dialog?: Panel): void {
+function write(method: "pushState" | "replaceState", dialog?: Layer): void {
   history[method]({ ...position, dialog }, "", location.pathname + query + (dialog === "agents" ? agentsHash : ""));
 }
 
 function updateHistory(): void {
   if (isLeavingDialog) return;
-  const dialog = panel.peek();
+  const dialog = panel.peek() ?? (closeCoveringLine.peek() && "line");
   if (beneathDialog !== undefined && !needsEntry) {
     isLeavingDialog = !dialog;
     return dialog ? write("replaceState", dialog) : history.back();
@@ -66,13 +72,21 @@ function updateHistory(): void {
   if (dialog) write("pushState", dialog);
 }
 
-const dialogOfEntry = () => (history.state as { dialog?: Panel } | null)?.dialog;
+const dialogOfEntry = () => (history.state as { dialog?: Layer } | null)?.dialog;
 const linkedDialog = () => (location.hash === agentsHash ? "agents" : undefined);
 
-function readEntry(dialog: Panel | undefined): void {
+function readEntry(dialog: Layer | undefined): void {
   query = location.search;
   position = history.state as object | null;
   beneathDialog = dialog && query;
+}
+
+function showLayer(layer: Layer | undefined): void {
+  if (!layer && !panel.peek()) {
+    closeCoveringLine.peek()?.();
+    closeCoveringLine.value = undefined;
+  }
+  panel.value = layer === "line" ? undefined : layer;
 }
 
 // Calls `showPage` now, and whenever Back or Forward leads to another page.
@@ -83,7 +97,7 @@ export function startNavigation(showPage: () => void): void {
   addEventListener("popstate", () => {
     const dialog = dialogOfEntry() ?? linkedDialog();
     const isSamePage = isLeavingDialog || (dialog ? location.search === query : location.search === beneathDialog);
-    if (!isLeavingDialog) panel.value = dialog;
+    if (!isLeavingDialog) showLayer(dialog);
     isLeavingDialog = false;
     if (isSamePage) {
       beneathDialog = dialog && query;
@@ -94,6 +108,7 @@ export function startNavigation(showPage: () => void): void {
   });
   effect(() => {
     if (panel.value) rememberOpener();
+    void closeCoveringLine.value;
     queueMicrotask(updateHistory); // A caller that closes a dialog may start a search next.
   });
 }

@@ -96,6 +96,27 @@ test("navigation: Back closes a dialog that a link opened, and the field list on
   await w.close();
 });
 
+test("navigation: on a phone, Back closes the details of a line, and their own button leaves no history entry", async () => {
+  mock.holds(...sample);
+  const w = await Watched.open(browser, home + "?q=&window=1h", { viewport: { width: 390, height: 780 } });
+  await w.text("#count", /^3 lines$/);
+  await w.ask("declined");
+  await w.text("#count", /^1 line$/);
+  const before = queries();
+  for (const close of [() => w.page.goBack(), () => button(w, "Close the details").click()]) {
+    await w.page.locator("#list .line").click();
+    await w.text("#line", /declined/);
+    await close();
+    await w.page.locator("#line").waitFor({ state: "detached" });
+    await leftDialogEntry(w);
+    assert.match(w.page.url(), /q=declined/);
+  }
+  assert.equal(queries(), before);
+  await w.page.goBack();
+  await w.text("#count", /^3 lines$/);
+  await w.close();
+});
+
 test("focus: a dialog's own buttons return the focus to the opener, and an abandoned form does not reopen", async () => {
   const w = await afterTwoSearches();
   for (const [opener, closer] of [["Alert me", "Cancel"], ["Pin", "Pin and stay here"]] as const) {
