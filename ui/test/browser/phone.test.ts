@@ -27,7 +27,7 @@ function serveIncident(): void {
 for (const [width, height, listPx] of [[390, 664, 300], [844, 390, 190], [667, 375, 140]] as const) {
   test(`phone: a screen of ${width} by ${height} shows the chips, the time range and ${listPx} px of lines`, async () => {
     serveIncident();
-    const w = await Watched.open(browser, `${home}?q=&where=level%3Derror&where=service_name%3D${service}&from=${from}&to=${to}`, phone(width, height));
+    const w = await Watched.open(browser, `${home}?q=&where=level%3Derror&where=service_name%3D${service}&${new URLSearchParams({ from, to }).toString()}`, phone(width, height));
     await w.text("#list", /declined/);
     await w.text("#firing", /errors/);
     await w.text("#fold", /^04:00–05:00 ▾11-21 UTC\+1$/);

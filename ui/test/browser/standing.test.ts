@@ -110,6 +110,17 @@ test("standing: the list shows who muted or paused an alert, and until when", as
   await w.close();
 });
 
+test("standing: the list shows the mute of one value only beside that value", async () => {
+  fill(1);
+  const alerts = ["web1", "web10"].map((by) => ({ by, state: "firing", since: ago(5), count: 4 }));
+  mock.documents.running = [{ kind: "alert", name: "oom", state: "running", alerts, mutes: [{ only: "host=web1", who: "ann", until: ago(-60) }] }];
+  const w = await Watched.open(browser, home);
+  await w.page.locator("#standing").click();
+  await w.text("dialog table", /muted by ann/);
+  assert.deepEqual(await w.page.locator("dialog tr", { hasText: "muted" }).locator(".name").allTextContents(), ["oom · web1"]);
+  await w.close();
+});
+
 test("standing: a search can be previewed and saved as an alert, using an admin token that is not stored", async () => {
   answerLines();
   mock.tokens.add("oklog_ann", { name: "ann", may: "read" });

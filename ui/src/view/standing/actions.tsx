@@ -81,7 +81,7 @@ export function RuleActions({ seen, status, value, children }: RuleActionsProps)
   return (
     <Form class="decide rule-actions" submit={() => last.current && run(last.current)}>
       <div class="buttons" ref={form}>
-        {isAlert && <Button class="main" {...toggle("mute")}>{t("Mute")}</Button>}
+        {isAlert && <Button class={mutes.length > 0 ? undefined : "main"} {...toggle("mute")}>{t("Mute")}</Button>}
         {mutes.length > 0 && <Button {...(mutes.length > 1 ? toggle("unmute") : runs(() => unmute(seen, mutes)))}>{t("Unmute")}</Button>}
         {isAlert && !children && <Button {...runs(test)}>{t("Send a test")}</Button>}
         {(paused || !children) && <Button {...pausing}>{paused ? t("Resume") : t("Pause")}</Button>}

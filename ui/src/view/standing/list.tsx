@@ -78,6 +78,11 @@ function NameCell({ of, level, by = "", children }: NameCellProps): JSX.Element 
   );
 }
 
+// A mute names a value alone or as FIELD=VALUE, and the value of an alert may consist of two parts.
+function namesValue(only: string, value: string): boolean {
+  return [only, only.replace(/^[^=]*=/, "")].some((name) => `, ${value}, `.includes(`, ${name}, `));
+}
+
 function AlertRow({ rule, fired }: { rule: Standing; fired?: Fired }): JSX.Element {
   const error = fired?.error || rule.error;
   return (
@@ -88,7 +93,7 @@ function AlertRow({ rule, fired }: { rule: Standing; fired?: Fired }): JSX.Eleme
       <Cell name={t("State")}>
         {fired || rule.state !== "running" ? t(stateText(fired ?? rule)) : t("not firing")}
         {fired && <small>{t("since {time}", { time: moment(fired.since) })}</small>}
-        <Holds of={rule} fired={fired} />
+        <Holds of={{ ...rule, holds: rule.holds.filter(({ only }) => !fired || !only || namesValue(only, fired.by)) }} fired={fired} />
       </Cell>
       <Cell name={t("Lines")}>
         {!fired ? "–" : fired.shapes.length > 0 ? newPatterns(fired) : rounded(fired.lines)}
