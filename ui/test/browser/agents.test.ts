@@ -60,7 +60,8 @@ test("agents: a bulk change names each machine on which it failed", async () => 
   mock.documents.put("input", "nginx", nginx);
   const w = await Watched.open(browser, home);
   await w.fullBar();
-  await w.page.locator("#agents").click();
+  await w.page.getByLabel("Manage", { exact: true }).click();
+  await w.page.getByRole("button", { name: "Agents and their inputs" }).click();
   await w.text(".agents-table .all", /^web4.*db1/);
   for (const host of ["db1", "db2", "web4"]) await w.page.getByLabel(`Select ${host}`, { exact: true }).check();
   await w.page.getByLabel("New tags").fill("shop");

@@ -94,7 +94,7 @@ for (const px of [844, 664]) {
         const [list, ...rows] = [...document.querySelectorAll("#list, .row")].map((e) => e.getBoundingClientRect());
         return rows.filter((row) => row.top > list!.top - 1 && row.bottom < list!.bottom + 1).length >= 5;
       });
-      for (const id of ["#members", "#boards", "#agents", "#standing", "#settings"]) assert.ok(await w.page.locator(id).isVisible(), id);
+      for (const id of ["#members", "#boards", "#standing", '[aria-label="Manage"]', "#settings"]) assert.ok(await w.page.locator(id).isVisible(), id);
       assert.equal(await w.page.evaluate(() => document.documentElement.scrollWidth), 390, "the page's width");
     };
     incident();

@@ -1,4 +1,4 @@
-// Shows the toolbar buttons for the cluster status, dashboards, agents, alerts, settings and keyboard shortcuts,
+// Shows the toolbar buttons for the cluster status, dashboards, alerts, settings and keyboard shortcuts,
 // and a menu that lists the panels by name.
 
 import type { ComponentChildren, JSX } from "preact";
@@ -40,11 +40,6 @@ export function Tools(): JSX.Element {
       <PanelButton opens="boards" name={t("Dashboards")} title={`${t("Dashboards and saved searches")} (b)`}>
         <svg viewBox="0 0 16 16" aria-hidden="true">
           <path d="M2 2.5h4.5v4H2zM9.5 2.5H14v4H9.5zM2 9.5h12v4H2z" />
-        </svg>
-      </PanelButton>
-      <PanelButton opens="agents" name={t("Agents")} title={`${t("Agents and their inputs")} (m)`}>
-        <svg viewBox="0 0 16 16" aria-hidden="true">
-          <path d="M2 2.5h12v4H2zM2 9.5h12v4H2zM4.5 4.5h1M4.5 11.5h1" />
         </svg>
       </PanelButton>
       <Bell />
