@@ -25,6 +25,22 @@ class ParallelLoad(cluster.ClusterCase):
             sent += lines
         return sent
 
+    def send_until_merged(self, nodes):
+        """A burst may be stored in a few files that are too large to merge, whereas each further batch adds a small one."""
+        sent = []
+
+        def is_merged():
+            if all(node.queue_is_empty() for node in nodes):
+                if any(node.metric("oklog_store_compacted_segments_total") for node in nodes):
+                    return True
+                lines = numbered.structured(f"after{len(sent)}", BATCH_LINES)
+                oklog.send(nodes[0].durable, b"".join(line + b"\n" for line in lines))
+                sent.extend(lines)
+            return False
+
+        oklog.until(is_merged, "empty queues and a merge")
+        return sent
+
     def query_until(self, finished, node):
         while not finished.is_set():
             for flags in QUERIES:
@@ -40,8 +56,7 @@ class ParallelLoad(cluster.ClusterCase):
             try:
                 senders = [pool.submit(self.send, sender, nodes) for sender in range(SENDERS)]
                 sent = collections.Counter(line for sender in senders for line in sender.result())
-                oklog.until(lambda: all(node.queue_is_empty() for node in nodes), "the queues to be empty")
-                oklog.until(lambda: any(node.metric("oklog_store_compacted_segments_total") for node in nodes), "a merge")
+                sent.update(self.send_until_merged(nodes))
             finally:
                 finished.set()
             for reader in readers:
