@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "node/access/access_report.h"
+#include "node/access/misdirected_requests.h"
 #include "node/access/page_login.h"
 #include "node/cluster/addresses.h"
 #include "node/cluster/gossip.h"
@@ -374,6 +375,7 @@ env::awaitable<result<>> process::impl::start() {
   for (const auto& f : *features_) f->start(loops_);
   add_routes();
   delay_queries_until_caught_up(env_, *documents_, routes_);
+  refuse_misdirected_requests(env_, members_, keys_, routes_);
   // A proxy sends a person's groups three times: in the token, in its own cookie, and in a header.
   if (!config_.oidc.issuer.empty()) limits_.head_bytes = access::authorization_bytes_max;
   server_ = std::make_unique<http::server>(env_, *api_, routes_, limits_, http_metrics_,

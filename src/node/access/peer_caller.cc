@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "node/access/misdirected_requests.h"
 #include "oklog/env/tls.h"
 
 namespace oklog::node {
@@ -43,7 +44,7 @@ std::optional<env::proof_header> peer_caller::prove(const env::address& to, cons
   const ulid self = members_.self().id;
   // Without a keyring, only this process can verify its own signatures.
   const bool asks_itself = peer->id == self && !config_.access.file.empty();
-  if (!keys_.shared() && !asks_itself) return std::nullopt;
+  if (!keys_.shared() && !asks_itself) return name_recipients(members_, *peer);
   const access::asked asked{what.method, what.target, peer->id};
   std::string proof =
       access::prove(keys_.proofs(), asked, what.body, self, env_.clock.now(), env_.random.next());
