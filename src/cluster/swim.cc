@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "oklog/base/assert.h"
+#include "oklog/cluster/node_name.h"
 
 namespace oklog::cluster {
 
@@ -417,13 +418,12 @@ void swim::on(boot_time, const address& from, const msg::ping& m) {
   if (m.target != id_ || leaving_) return;
   hear(m.source);
   if (m.round > seen_round_ && m.round - seen_round_ < rounds_ahead_max) seen_round_ = m.round;
-  std::string packet;
-  if (accused_) put(packet, own_news());
-  put(packet, msg::ack{m.seq, id_, static_cast<std::uint8_t>(score_)});
+  // The ack comes first, so that a node that does not know its sender ignores the rest.
+  std::string packet = encode(msg::ack{m.seq, id_, static_cast<std::uint8_t>(score_)});
   // News is for members alone: whoever claims another's address gets less than was sent.
   const view* source = table_.find(m.source);
   const bool known = source != nullptr && source->data->data().gossip == from;
-  if (!known) packet = encode(msg::ack{m.seq, id_, static_cast<std::uint8_t>(score_)});
+  if (known && accused_) put(packet, own_news());
   send(from, std::move(packet), known);
 }
 
@@ -793,6 +793,67 @@ void swim::join(boot_time now, const address& seed) {
   start(purpose::sync, seed, sync_request(nullptr), rules_.exchange_limit);
 }
 
+void swim::look_for(boot_time now, const remembered_member& sought) {
+  (void)enter(now);
+  if (leaving_) return;
+  const view* v = table_.find(sought.id);
+  if (v != nullptr && lives(*v) && v->data->data().gossip == sought.gossip) {
+    start(purpose::sync, sought.gossip, sync_request(&sought.id), rules_.exchange_limit);
+  } else {
+    begin_identification(sought);
+  }
+}
+
+// This request does not say who sends it, so a node of any version responds without changing.
+void swim::begin_identification(const remembered_member& sought) {
+  start(purpose::identify, sought.gossip, encode(msg::sync{table_.digest()}),
+        rules_.exchange_limit);
+  exchanges_.at(last_exchange_).sought = sought;
+}
+
+// A node that has found others and no longer listens has begun a cluster of its own.
+bool swim::replaces(const remembered_member& sought, const member_data& found,
+                    bool is_alone) const {
+  if (identity_of(found).cluster != ulid{} || !(is_alone || found.listening)) return false;
+  if (compare(identity_of(own_), identity_of(found), false) == cluster_relation::foreign) {
+    return false;
+  }
+  const bool is_absent = table_.place(sought.id) == member_table::npos;
+  return trusts_new_nodes_ ||
+         (is_absent && !sought.name.empty() && node_name_of(found) == sought.name);
+}
+
+// Returns true if the other node's table equals ours, which means that it knows this node.
+bool swim::take_identification(const remembered_member& sought, std::string_view bytes) {
+  std::optional<msg::alive> found;
+  bool is_alone = true;
+  bool is_equal = false;
+  const auto see = [&](const message& m) {
+    if (const auto* a = std::get_if<msg::alive>(&m)) found = *a;
+    if (const auto* t = std::get_if<msg::table>(&m)) is_alone = t->entries.size() < 2;
+    is_equal = is_equal || std::holds_alternative<msg::same>(m);
+  };
+  if (!for_each_message(bytes, see)) {
+    ++counts_.malformed;
+    return false;
+  }
+  if (is_equal) ++counts_.syncs_equal;
+  if (!found || leaving_) return is_equal;
+  const identity ours = identity_of(own_);
+  const identity theirs = identity_of(found->data);
+  const view* v = table_.find(found->id);
+  const bool has_our_id = ours.cluster != ulid{} && ours.cluster == theirs.cluster &&
+                          compare(ours, theirs, false) == cluster_relation::same;
+  // A request that names its recipient vouches for it as a member, even if it has another ID.
+  const bool is_member = has_our_id || (v != nullptr && v->state != state::left);
+  const bool was_member = found->id == sought.id || is_remembered(found->id);
+  if (is_member || was_member || replaces(sought, found->data, is_alone)) {
+    start(purpose::sync, sought.gossip, sync_request(is_member ? &found->id : nullptr),
+          rules_.exchange_limit);
+  }
+  return false;
+}
+
 void swim::begin_sync(boot_time now) {
   next_sync_ = now + sync_pause_;
   sync_pause_ = std::min(2 * sync_pause_, sync_interval(rules_, living()));
@@ -806,8 +867,8 @@ void swim::begin_sync(boot_time now) {
     if (v.state == state::dead) dead.push_back(&v);
   }
   if (dead.empty()) return;
-  const view& v = *dead[random_.below(dead.size())];
-  start(purpose::sync, v.data->data().gossip, sync_request(&v.data->id()), rules_.exchange_limit);
+  const auto& absent = *dead[random_.below(dead.size())]->data;
+  begin_identification({absent.id(), absent.data().gossip, node_name_of(absent.data())});
 }
 
 std::string swim::whole_table(boot_time now) const {
@@ -862,17 +923,16 @@ void swim::merge(boot_time now, const msg::entry& e) {
   }
 }
 
-// A node of another cluster means one that had our address before us. Who is new, or alone, has no
-// cluster yet that could be mixed with another.
+// Returns true if the packet was meant for an unknown node that had this address before (rule K83).
 bool swim::is_strange(const message& m) {
+  if (const auto* a = std::get_if<msg::ack>(&m)) return table_.find(a->from) == nullptr;
   const auto* p = std::get_if<msg::ping>(&m);
   const auto* i = std::get_if<msg::intro>(&m);
   if (p == nullptr && i == nullptr) return false;
   const ulid& from = p != nullptr ? p->source : i->from;
   const ulid& to = p != nullptr ? p->target : i->to;
   if (to == id_) knows_us_ = from;
-  const bool settled = closed_ || (living() > 1 && !own_.listening);
-  return to != id_ && settled && table_.find(from) == nullptr && table_.find(to) == nullptr;
+  return to != id_ && table_.find(from) == nullptr && table_.find(to) == nullptr;
 }
 
 // Who asks begins with itself, and so does who answers: what another cluster knows is not read.
@@ -935,6 +995,8 @@ bool swim::exchanged(boot_time now, std::uint64_t id, failure how, std::string_v
       probe_->refused = true;
       if (all_say_no()) give_up_probe(now);
     }
+  } else if (done.what == purpose::identify && how == failure::none) {
+    return take_identification(done.sought, answer);
   } else if (done.what == purpose::sync && how == failure::none) {
     return take_sync_answer(now, done.to, answer);
   }
@@ -943,12 +1005,14 @@ bool swim::exchanged(boot_time now, std::uint64_t id, failure how, std::string_v
 
 bool swim::take_sync_answer(boot_time now, const address& to, std::string_view bytes) {
   msg::digest theirs;
+  ulid responder;
   bool whole = false;
   bool strange = false;
   const auto see = [&](const message& m) {
     if (strange) return;
     if (const auto* a = std::get_if<msg::alive>(&m)) {
       strange = a->id != id_ && !is_same_cluster(now, *a);
+      responder = a->id;
       if (!strange && a->id != id_) on(now, to, *a);
     } else if (const auto* t = std::get_if<msg::table>(&m)) {
       whole = true;
@@ -965,7 +1029,8 @@ bool swim::take_sync_answer(boot_time now, const address& to, std::string_view b
   }
   // What we know beyond theirs.
   if (whole && theirs != table_.digest()) {
-    start(purpose::push, to, encode(own_news()) + whole_table(now), rules_.exchange_limit);
+    const std::string intro = responder == ulid{} ? "" : encode(msg::intro{id_, responder});
+    start(purpose::push, to, intro + encode(own_news()) + whole_table(now), rules_.exchange_limit);
   }
   return !strange;
 }

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "cluster/lone_swim.h"
+#include "oklog/cluster/node_name.h"
 
 using namespace oklog;
 using namespace oklog::cluster;
@@ -81,7 +82,7 @@ TEST_CASE("sync: a cluster that looks for a dead member does not join who has it
   swim stranger(rules{}, pool, id_of(53), data_of(3), inc, prng(3));
   stranger.begin(a.now());
   stranger.receive(a.now(), address_of(54), encode(msg::alive{id_of(54), inc, data_of(54)}));
-  CHECK(stranger.answer(a.now(), looking).empty());
+  (void)stranger.answer(a.now(), looking);
   CHECK(stranger.living() == 2);
   // Nor does news that was meant for it.
   std::string news = encode(msg::intro{id_of(1), id_of(3)});
@@ -104,11 +105,61 @@ TEST_CASE("sync: a cluster that looks for a dead member does not join who has it
     lone_swim other(3, {}, 2);
     CHECK_FALSE(other->answer(a.now(), looking).empty());
   }
-  SECTION("so does a node that is alone: its disk may be lost, and it one of them") {
+  SECTION("a node that is alone ignores the cluster too") {
     swim alone(rules{}, pool, id_of(55), data_of(3), inc, prng(3));
     alone.begin(a.now());
-    CHECK_FALSE(alone.answer(a.now(), looking).empty());
-    CHECK(alone.living() == 2);
+    (void)alone.answer(a.now(), looking);
+    alone.receive(a.now(), address_of(1), news);
+    const std::string member = encode(msg::alive{id_of(4), inc, data_of(4)});
+    alone.receive(a.now(), address_of(1), encode(msg::ack{1, id_of(1), 0}) + member);
+    alone.receive(a.now(), address_of(1), encode(msg::ping{1, id_of(3), id_of(1), 0}) + member);
+    CHECK(alone.living() == 1);
+  }
+}
+
+TEST_CASE("K83: only a member or its replacement is joined at a remembered address") {
+  struct example {
+    const char* description;
+    bool joins;
+    std::uint64_t id = 50;
+    const char* name = "other";
+    std::uint64_t cluster = 0;
+    bool has_company = false;
+    bool has_key = false;
+  };
+  const example examples[] = {
+      {.description = "a new node", .joins = false},
+      {.description = "another cluster", .joins = false, .cluster = 8},
+      {.description = "another cluster's namesake", .joins = false, .name = "n3", .cluster = 8},
+      {.description = "a new cluster's namesake", .joins = false, .name = "n3", .has_company = true},
+      {.description = "the member itself", .joins = true, .id = 3},
+      {.description = "a node with the cluster's ID", .joins = true, .cluster = 7},
+      {.description = "a new node with the member's name", .joins = true, .name = "n3"},
+      {.description = "a new node with the cluster's key", .joins = true, .has_key = true}};
+  for (const example& e : examples) {
+    CAPTURE(e.description);
+    data_pool pool;
+    const boot_time now{};
+    member_data own = data_of(1);
+    set_identity(own, {id_of(7), ""});
+    swim seeker(rules{}, pool, id_of(1), own, inc, prng(1));
+    if (e.has_key) seeker.trust_new_nodes();
+    member_data data = data_of(3);
+    set_identity(data, {id_of(e.cluster), ""});
+    set_node_name(data, e.name);
+    swim found(rules{}, pool, id_of(e.id), data, inc, prng(2));
+    if (e.has_company) {
+      found.receive(now, address_of(54), encode(msg::alive{id_of(54), inc, data_of(54)}));
+    }
+    seeker.look_for(now, {id_of(3), address_of(3), "n3"});
+    while (!seeker.out.exchanges.empty()) {
+      for (const exchange& x : std::exchange(seeker.out.exchanges, {})) {
+        (void)seeker.exchanged(now, x.id, swim::failure::none, found.answer(now, x.bytes));
+      }
+    }
+    CHECK((seeker.table().find(id_of(e.id)) != nullptr) == e.joins);
+    CHECK((found.table().find(id_of(1)) != nullptr) == e.joins);
+    CHECK(seeker.counts().strangers + found.counts().strangers == 0);
   }
 }
 

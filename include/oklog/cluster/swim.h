@@ -66,6 +66,13 @@ struct event {
   data_ptr data;
 };
 
+struct remembered_member {
+  ulid id;
+  address gossip;
+  std::string name;  // Empty if it is unknown.
+  friend bool operator==(const remembered_member&, const remembered_member&) = default;
+};
+
 struct outputs {
   std::vector<datagram> datagrams;
   std::vector<exchange> exchanges;
@@ -117,8 +124,14 @@ class swim {
   // not asked itself: it belongs to one, or has yet to ask its seeds.
   void set_closed(bool closed) { closed_ = closed; }
 
+  // Call this if only nodes with the cluster's key can take part, so that none is a stranger.
+  void trust_new_nodes() { trusts_new_nodes_ = true; }
+
   // Asks a seed for all that it knows, and tells it of us.
   void join(boot_time now, const address& seed);
+  // Joins the node at a member's last known address, but only if it belongs to this cluster or
+  // replaces that member (rule K83). Any other node there learns nothing, and is not reported.
+  void look_for(boot_time now, const remembered_member& sought);
   // Our own data has changed: everybody is told.
   void update(boot_time now, const member_data& data);
   // Everybody is told that we go; afterwards only packets are still to be sent until said().
@@ -169,7 +182,7 @@ class swim {
     boot_time again_at{};
     boot_time nack_at{};
   };
-  enum class purpose { ping, sync, push };
+  enum class purpose { ping, identify, sync, push };
 
   // Timers and messages.
   boot_time enter(boot_time now);
@@ -234,6 +247,9 @@ class swim {
   bool is_strange(const message& m);
   bool may_speak(boot_time now, const msg::alive& m, std::string& reply);
   bool take_sync_answer(boot_time now, const address& to, std::string_view bytes);
+  void begin_identification(const remembered_member& sought);
+  bool take_identification(const remembered_member& sought, std::string_view bytes);
+  bool replaces(const remembered_member& sought, const member_data& found, bool is_alone) const;
   // Messages that mean something over a connection only.
   void on(boot_time, const address&, const msg::sync&) {}
   void on(boot_time, const address&, const msg::same&) {}
@@ -244,6 +260,7 @@ class swim {
   struct under_way {
     purpose what;
     address to;
+    remembered_member sought = {};  // Only for purpose::identify.
   };
 
   const rules rules_;
@@ -279,6 +296,7 @@ class swim {
   ulid knows_us_;              // who sent that packet, where it names us as a member
   std::function<bool(const ulid&)> known_;
   bool closed_ = false;
+  bool trusts_new_nodes_ = false;
   bool leaving_ = false;
 };
 

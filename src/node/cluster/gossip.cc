@@ -135,6 +135,8 @@ env::awaitable<result<>> gossip::start(cluster::member self, env::endpoint api,
   swim_ = std::make_unique<cluster::swim>(options_.rules, pool_, self.id, self.data,
                                           first_incarnation(env_.clock.now()), env_.random.fork());
   swim_->remember(past_.is_member);
+  const bool requires_key = options_.encrypt == cluster::encrypt_mode::require;
+  if (!options_.keyring.empty() && requires_key) swim_->trust_new_nodes();
   swim_->begin(env_.clock.boot());
   if (may_be_missed() && has_ingest(self.data.role)) calls_ = std::make_unique<calls>(env_.loop);
   env_.log.info("gossip", {{"id", format(self.id)}, {"advertised", format(own_.gossip)}});
@@ -330,6 +332,7 @@ struct remembered_member {
   ulid id;
   std::string ip;
   std::uint16_t port = 0;
+  std::string node_name;
 };
 struct remembered_cluster {
   ulid id;
@@ -339,6 +342,7 @@ constexpr json_struct remembered_member_json([](auto& f, auto& m) {
   f("name", m.id);
   f("ip", m.ip);
   f("port", m.port);
+  f.optional("node_name", m.node_name);
 });
 constexpr json_struct remembered_cluster_json([](auto& f, auto& c) {
   f.optional("id", c.id);
@@ -347,7 +351,9 @@ constexpr json_struct remembered_cluster_json([](auto& f, auto& c) {
 
 std::string to_json(const cluster_memory::contents& c) {
   remembered_cluster file{c.cluster, {}};
-  for (const auto& [id, at] : c.members) file.members.push_back({id, ip_text(at), at.port});
+  for (const auto& [id, m] : c.members) {
+    file.members.push_back({id, ip_text(m.gossip), m.gossip.port, m.name});
+  }
   return json_text(remembered_cluster_json.write(file), 2) + "\n";
 }
 
@@ -359,7 +365,7 @@ std::optional<cluster_memory::contents> parse_memory(const std::string& text) {
   for (const remembered_member& m : file.members) {
     const auto at = cluster::make_address(m.ip, m.port);
     if (!at) return std::nullopt;
-    c.members[m.id] = *at;
+    c.members[m.id] = {m.id, *at, m.node_name};
   }
   if (c.members.size() > members_remembered_max) return std::nullopt;
   return c;
@@ -412,6 +418,10 @@ constexpr duration absent_peer_patience = std::chrono::minutes(10);
 // Where somebody is away for longer than gossip remembers it, it is not looked for at a start.
 constexpr duration looked_for = std::chrono::hours(24);
 constexpr duration say_again_after = std::chrono::hours(1);
+
+cluster::remembered_member as_remembered(const cluster::view& v) {
+  return {v.data->id(), v.data->data().gossip, node_name_of(v.data->data())};
+}
 
 // An unreachable peer may bring an ID. Once an ID is on offer, only the peers of the lone nodes
 // matter, because such a peer may belong to the cluster that the lone node was meant to join.
@@ -508,20 +518,19 @@ cluster_memory::contents gossip::to_remember() const {
   c.cluster = identity_of(members_.self().data).cluster;
   const cluster::member_table& table = swim_->table();
   const bool young = env_.clock.boot() - started_ < looked_for;
-  const auto add = [&c](const ulid& id, const cluster::address& at) {
-    if (c.members.size() < members_remembered_max) c.members.emplace(id, at);
+  const auto add = [&c](const cluster::remembered_member& m) {
+    if (c.members.size() < members_remembered_max) c.members.emplace(m.id, m);
   };
   // Those that it has are kept while they live, so that a large cluster is not written again and
   // again.
-  for (const auto& [id, at] : memory_.kept().members) {
-    if (table.place(id) != table.npos) add(id, table.find(id)->data->data().gossip);
+  for (const auto& [id, m] : memory_.kept().members) {
+    if (table.place(id) != table.npos) add(as_remembered(*table.find(id)));
   }
   for (std::size_t p = 0; p < table.living() && c.members.size() < members_remembered_max; ++p) {
-    const auto& m = *table.at(p).data;
-    if (m.id() != swim_->id()) add(m.id(), m.data().gossip);
+    if (table.at(p).data->id() != swim_->id()) add(as_remembered(table.at(p)));
   }
-  for (const auto& [id, at] : memory_.kept().members) {
-    if (young || table.find(id) != nullptr) add(id, at);
+  for (const auto& [id, m] : memory_.kept().members) {
+    if (young || table.find(id) != nullptr) add(m);
   }
   return c;
 }
@@ -536,8 +545,8 @@ env::awaitable<void> gossip::identity_loop() {
     const std::size_t before =
         std::exchange(strangers, members_.strangers(env_.clock.boot()).size());
     if (strangers > before) {
-      for (const auto& [id, at] : memory_.kept().members) {
-        if (swim_->table().find(id) == nullptr) swim_->join(env_.clock.boot(), at);
+      for (const auto& [id, m] : memory_.kept().members) {
+        if (swim_->table().find(id) == nullptr) swim_->look_for(env_.clock.boot(), m);
       }
       carry_out();
     }
@@ -584,18 +593,19 @@ constexpr duration call_step = std::chrono::milliseconds(100);
 // Those it remembers, and those it has learnt of meanwhile; who did not answer is called again.
 void gossip::call_members() {
   const boot_time now = env_.clock.boot();
-  std::vector<cluster::address> places;
-  for (const auto& [id, at] : memory_.kept().members) places.push_back(at);
+  std::vector<cluster::remembered_member> members;
   const cluster::member_table& table = swim_->table();
   for (std::size_t p = 0; p < table.living() && p <= members_remembered_max; ++p) {
-    places.push_back(table.at(p).data->data().gossip);
+    members.push_back(as_remembered(table.at(p)));
   }
-  for (const cluster::address& at : places) {
+  for (const auto& [id, m] : memory_.kept().members) members.push_back(m);
+  for (const cluster::remembered_member& m : members) {
+    const cluster::address& at = m.gossip;
     if (at == own_.gossip || calls_->heard.contains(at) || calls_->waiting.contains(at)) continue;
     boot_time& next = calls_->next[at];
     if (now < next) continue;
     next = now + call_again_after;
-    swim_->join(now, at);
+    swim_->look_for(now, m);
   }
   carry_out();
 }

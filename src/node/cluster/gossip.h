@@ -53,8 +53,8 @@ inline constexpr std::size_t members_remembered_max = 32;
 class cluster_memory {
  public:
   struct contents {
-    ulid cluster;                              // 0: none yet
-    std::map<ulid, cluster::address> members;  // others; at most members_remembered_max
+    ulid cluster;                                        // 0: none yet
+    std::map<ulid, cluster::remembered_member> members;  // others; at most members_remembered_max
     friend bool operator==(const contents&, const contents&) = default;
   };
 
