@@ -28,7 +28,7 @@ endif()
 
 # Each range of seeds brings in another part of the product (see docs/dev/simulation.md).
 # The quick tier runs two short histories from the start of every range.
-foreach(seed 1 2990001 3000001 4000001 4500001 4750001 5000001 6000001 7000001 7500001 8000001 8500001 8750001 9000001 9400001 9500001 9750001)
+foreach(seed 1 2990001 3000001 4000001 4500001 4750001 4990001 5000001 6000001 7000001 7500001 8000001 8500001 8750001 9000001 9400001 9500001 9750001)
   oklog_add_test(cluster.short.${seed}
                  COMMAND simulate cluster --no-progress --seed ${seed} --count 2 --nodes 3 --seconds 30
                  PROPERTIES PROCESSORS 2)
@@ -57,6 +57,8 @@ oklog_histories(alerts         full 50  --seed 4500001 --count 20 FAIL_ON "firin
 oklog_histories(alerts.more    long 450 --seed 4500021 --count 480 --minutes 10)
 oklog_histories(outputs        full 50  --seed 4750001 --count 20 FAIL_ON "episodes [a-z ]*: 0")
 oklog_histories(outputs.more   long 450 --seed 4750021 --count 480 --minutes 10)
+oklog_histories(takeovers      full 30  --seed 4990003 --count 12 FAIL_ON "addresses [a-z ]*: 0")
+oklog_histories(takeovers.more long 200 --seed 4990015 --count 486 --minutes 5)
 oklog_histories(fleet          full 25  --seed 5000013 --count 12 --nodes 3 --seconds 30)
 oklog_histories(columns        full 20  --seed 6000001 --count 12 --nodes 3 --seconds 60
                 FAIL_ON "columnar blocks on the disks: 0")

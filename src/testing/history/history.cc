@@ -24,6 +24,7 @@
 #include "testing/history/rules_oracle.h"
 #include "testing/history/status_judge.h"
 #include "testing/history/status_oracle.h"
+#include "testing/history/takeover_history.h"
 #include "testing/history/transfers.h"
 #include "testing/history/trouble.h"
 #include "testing/history/violation_watch.h"
@@ -653,6 +654,7 @@ outcome history::summary() {
 }  // namespace
 
 outcome run_history(const plan& p, bool print_logs) {
+  if (is_takeover_seed(p.seed)) return run_takeover_history(p, print_logs);
   if (p.outputs) return run_output_history(p, print_logs);
   history h(p, print_logs);
   return h.run();

@@ -5,6 +5,7 @@
 
 #include "oklog/base/prng.h"
 #include "testing/history/aimed_faults.h"
+#include "testing/history/takeover_history.h"
 
 namespace oklog::history {
 namespace {
@@ -683,6 +684,16 @@ plan draw_output_plan(const plan_options& o) {
   return p;
 }
 
+// These histories choose their own clusters and faults (takeover_history.h).
+plan draw_takeover_plan(const plan_options& o) {
+  plan p;
+  p.seed = o.seed;
+  p.trouble = p.ask_every = {};
+  prng random = prng_for(o.seed, 0);
+  draw_settings(random, p);
+  return p;
+}
+
 void add_line(std::string& out, const std::string& what, const std::string& value) {
   out += "  " + what + ": " + value + "\n";
 }
@@ -735,6 +746,7 @@ feature_set chosen_features(const plan_options& o) {
 
 plan draw_plan(const plan_options& o) {
   if (o.seed >= first_combined_seed) return draw_combined_plan(o);
+  if (is_takeover_seed(o.seed)) return draw_takeover_plan(o);
   if (o.seed >= first_alerts + alert_seeds && o.seed < first_managed) return draw_output_plan(o);
   plan p;
   p.seed = o.seed;
@@ -788,6 +800,7 @@ plan draw_plan(const plan_options& o) {
 
 std::string describe(const plan& p) {
   std::string out = "seed " + std::to_string(p.seed) + "\n";
+  if (is_takeover_seed(p.seed)) return out + "  unrelated clusters take over addresses\n";
   std::string roles;
   for (const cluster::role r : p.roles) roles += (roles.empty() ? "" : " ") + std::string(name(r));
   if (p.combined) add_line(out, "features and shrunk limits", feature_names(p.features));
