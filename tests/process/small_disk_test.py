@@ -3,6 +3,7 @@ import base64
 import json
 import os
 import random
+import re
 import socket
 import subprocess
 import tempfile
@@ -42,6 +43,26 @@ class SmallDisk(oklog.Case):
         n.log_path = os.path.join(self.where, "node.log")
         n.address_file = os.path.join(self.where, "addresses.json")
         return n
+
+    def test_the_erasure_that_the_status_recommends_frees_a_full_disk(self):
+        n = self.small_node(MIB)
+        n.flags += ["-store.erase-delay", "1s"]
+        n.start()
+        # The first topic has more text, but the second uses more disk space. A list of its lines would need 3.2 MB.
+        n.forward((b"retrying " * 100 + b"\n") * 10_000, "-topic", "repetitive")
+        r = random.Random(1)
+        n.forward(b"".join(base64.b64encode(r.randbytes(30)) + b"\n" for _ in range(100_000)), "-topic", "varied")
+        oklog.until(lambda: n.lines("-c") == b"110000\n" and n.queue_is_empty(), "the lines to be stored")
+        # Other files would be blamed instead, so the disk is shrunk until it is full.
+        space = os.statvfs(self.disk)
+        size = (space.f_blocks - space.f_bavail) * space.f_frsize + MIB * 3 // 4
+        subprocess.run(["mount", "-o", f"remount,size={size}", self.disk], check=True)
+        advice = oklog.until(lambda: re.search(r"disk is .*full.* run `oklog (erase [^`]+)`",
+                                               oklog.run("status", "-store", n.api).stdout.decode()), "the remedy")
+        done = oklog.run(*advice[1].split(), "-yes", "-store", n.api)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        oklog.until(lambda: n.get("/-/ready")[0] == 200, "the node to accept lines again")
+        self.assertEqual(n.lines("-c"), b"10000\n")
 
     def test_at_the_reserve_senders_wait_and_all_goes_on_when_there_is_room(self):
         n = self.small_node(16 * MIB).start()

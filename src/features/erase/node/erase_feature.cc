@@ -31,7 +31,8 @@ erase_feature::erase_feature(const node_core& core, const bucket_feature& bucket
     make_receipts(bucket, cases);
     const erasure_maker::parts making{core.erasures,  core.formats, core.queries,
                                       core.documents, core.auth,    *confirmer_,
-                                      *receipts_,     *core.store,  core.env.clock};
+                                      *receipts_,     *core.store,  core.env.clock,
+                                      core.members,   core.disk};
     maker_ = std::make_unique<erasure_maker>(core.common_time, making);
     watch_ = std::make_unique<erasure_watch>(core.common_time, core.erasures, *receipts_,
                                              *core.store, core.registry);

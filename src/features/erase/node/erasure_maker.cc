@@ -3,11 +3,14 @@
 #include "features/erase/node/erasure_search.h"
 #include "features/erase/node/erasure_watch.h"
 #include "node/access/authorizer.h"
+#include "node/cluster/ask_members.h"
 #include "node/cluster/new_formats.h"
+#include "node/disk/disk_watch.h"
 #include "node/documents/document_keeper.h"
 #include "node/query/query_services.h"
 #include "node/query/saved_formats.h"
 #include "node/store/storer.h"
+#include "oklog/api/status_api.h"
 #include "oklog/base/error_cause.h"
 #include "oklog/env/task_group.h"
 #include "oklog/erasure/erasure_reading.h"
@@ -28,6 +31,12 @@ constexpr duration erase_spread_per_record = std::chrono::microseconds(50);
 constexpr duration confirmation_spread_patience = std::chrono::seconds(2);
 // Limits the total size of the queries' -list files, because every node keeps them in memory.
 constexpr std::size_t question_lists_bytes_max = 32 * inline_list_bytes_max;
+// A listed line uses 32 bytes on every node, and twice that while the list is being replaced. As
+// much again must remain for rewriting the segments.
+constexpr std::uint64_t disk_bytes_per_listed_line = 4 * 32;
+// A list of this length needs about as much disk space as a closed range does.
+constexpr std::uint64_t negligible_list_lines = 100;
+constexpr duration free_space_patience = std::chrono::seconds(3);
 
 // Parses a variation of the request, with the same log formats.
 result<erasure_request> parse_variation(const erasure_request& what, const parameters& question,
@@ -200,6 +209,25 @@ result<> erasure_maker::check_room(std::size_t records) const {
   return of_.keeper.written()->has_room_for(records, oldest_id_taken(of_.store));
 }
 
+// Returns false if a node is known to lack the disk space for a list of this many lines.
+env::awaitable<bool> erasure_maker::fits_on_disks(std::uint64_t lines) const {
+  if (lines <= negligible_list_lines) co_return true;
+  const std::uint64_t needed = lines * disk_bytes_per_listed_line;
+  const env::disk_space own = of_.disk.space();
+  if (own.total_bytes > 0 && own.free_bytes < needed) co_return false;
+  member_question<std::string> request = [this](const cluster::member& m) {
+    return api::ask_status(env_, format(m.data.api()));
+  };
+  auto asking = ask_members(env_.loop, of_.members.others(in_service), free_space_patience,
+                            std::move(request));
+  const auto responses = co_await std::move(asking);
+  co_return std::ranges::none_of(responses, [needed](const auto& response) {
+    if (!response.answer) return false;
+    const auto disks = api::read_status(parse_json(*response.answer)).disks;
+    return !disks.empty() && disks.back().total > 0 && disks.back().free < needed;
+  });
+}
+
 env::awaitable<result<erased_ptr>> erasure_maker::list_lines(erasure_search& search,
                                                              const erasure_tally& tally,
                                                              query q) const {
@@ -238,7 +266,13 @@ env::awaitable<result<erased_ptr>> erasure_maker::choose_lines(erasure_search& s
   in_range.to = facts.to;
   in_range.ahead_ms = 0;
   CO_TRY_LET(const time_histogram counts, co_await search.count(in_range));
-  if (counts.total() < of_.store.options().close_topics_from && check_room(counts.total())) {
+  bool can_list =
+      counts.total() < of_.store.options().close_topics_from && check_room(counts.total());
+  // The status recommends erasing a topic to free up a full disk, where a long list would not fit.
+  if (can_list && !what.once && check_members(cluster::closed_ranges_format)) {
+    can_list = co_await fits_on_disks(counts.total());
+  }
+  if (can_list) {
     result<erased_ptr> list = co_await list_lines(search, tally, what.asked);
     if (list || list.error().code != errc::invalid) co_return list;
   }

@@ -14,6 +14,7 @@
 namespace oklog::node {
 
 class authorizer;
+class disk_watch;
 class document_keeper;
 class erasure_search;
 class erasure_tally;
@@ -33,6 +34,8 @@ class erasure_maker final : public api::erase_service {
     const erasure_receipts& receipts;
     storer& store;
     const env::clock& own_clock;  // The node's clock, without the cluster's correction.
+    const membership& members;
+    const disk_watch& disk;
   };
   // `env` must contain the clock that is used to timestamp lines.
   erasure_maker(env::environment env, const parts& of) : env_(env), of_(of) {}
@@ -48,6 +51,7 @@ class erasure_maker final : public api::erase_service {
   ulid last_id_now() const;
   result<> check_clock(const ulid& until) const;
   result<> check_room(std::size_t records) const;
+  env::awaitable<bool> fits_on_disks(std::uint64_t lines) const;
   env::awaitable<result<erased_ptr>> list_lines(erasure_search& search, const erasure_tally& tally,
                                                 query q) const;
   env::awaitable<result<erased_ptr>> list_future_lines(erasure_search& search,

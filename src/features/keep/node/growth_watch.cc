@@ -8,6 +8,7 @@
 #include "oklog/base/size_text.h"
 #include "oklog/env/repeat.h"
 #include "oklog/store/find_streams.h"
+#include "store/scan/scan_labels.h"
 
 namespace oklog::node {
 namespace {
@@ -25,6 +26,31 @@ constexpr std::size_t growth_blocks_max = 2000;
 template <class T>
 void keep_last(std::vector<T>& all, std::size_t most) {
   all.erase(all.begin(), all.end() - static_cast<std::ptrdiff_t>(std::min(all.size(), most)));
+}
+
+// Repetitive lines compress so well that erasing the topic with the most text may free nothing.
+topic_densities measure_densities(const std::vector<segment_ptr>& segments,
+                                  const std::vector<block_ref>& queued) {
+  topic_densities on_disk;
+  std::map<std::string, double> text;
+  const auto add = [&](const std::string& topic, const auto& block, double share) {
+    if (block.raw_bytes == 0 || block.text_frame_bytes == 0) return;
+    on_disk[topic] += share * block.header_frame_bytes + share * block.text_frame_bytes;
+    text[topic] += share * block.raw_bytes;
+  };
+  for (const segment_ptr& s : segments) {
+    for (const store_block& b : s->footer.blocks) add(s->footer.topics[b.topic], b.header, 1);
+  }
+  std::string buffer;
+  for (const block_ref& block : queued) {
+    const auto columns = ids_of_block(block, buffer);
+    if (!columns) continue;
+    for (const id_run& run : columns->runs) {
+      add(columns->topics[run.topic], block, static_cast<double>(run.count) / block.records);
+    }
+  }
+  for (auto& [topic, bytes] : on_disk) bytes /= text[topic];
+  return on_disk;
 }
 
 }  // namespace
@@ -60,7 +86,10 @@ std::vector<api::notice> find_growth(const std::vector<segment_ptr>& segments,
   for (auto n = std::min<std::uint64_t>(last - first + 1, stream_spans_max);; n /= 2) {
     hours = {(last + 1 - n) * window_ms, window_ms, static_cast<std::uint32_t>(n)};
     const stream_costs topics = count({}, 0);
-    if (!topics.cut() || n == 1) return growth_notices(topics, hours, lookup, least_share);
+    if (topics.cut() && n > 1) continue;
+    const topic_densities densities =
+        least_share > 0 ? measure_densities(segments, queued) : topic_densities();
+    return growth_notices(topics, hours, lookup, least_share, densities);
   }
 }
 

@@ -1,6 +1,7 @@
 #include "features/keep/node/topic_growth.h"
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <numeric>
 
@@ -122,12 +123,19 @@ api::notice largest_notice(const std::string& topic, const bytes_by_hour& own,
 }  // namespace
 
 std::vector<api::notice> growth_notices(const stream_costs& streams, const histogram_axis& hours,
-                                        const topic_stream_lookup& lookup, double least_share) {
+                                        const topic_stream_lookup& lookup, double least_share,
+                                        const topic_densities& densities) {
+  const auto density_of = [&densities](const std::string& topic) {
+    const auto found = densities.find(topic);
+    return found == densities.end() ? 1.0 : found->second;
+  };
   std::map<std::string, bytes_by_hour> topics;
   bytes_by_hour all;
   for (const auto& [stream, spans] : streams.all()) {
     if (stream.topic == audit_topic) continue;  // The audit topic cannot be erased.
-    for (const auto& [hour, cost] : spans) {
+    const double density = density_of(stream.topic);
+    for (auto [hour, cost] : spans) {
+      cost.bytes = static_cast<std::uint64_t>(std::ceil(static_cast<double>(cost.bytes) * density));
       topics[stream.topic][hour].add(cost);
       all[hour].add(cost);
     }
@@ -156,7 +164,10 @@ std::vector<api::notice> growth_notices(const stream_costs& streams, const histo
   std::vector<api::notice> notices;
   for (const topic_growth& growth : grown) {
     if (growth.bytes * growth_noticed_parts < grown.front().bytes) break;
-    notices.push_back(grown_notice(growth, topics.at(growth.topic), lookup, hours));
+    topic_growth as_text = growth;
+    as_text.bytes =
+        static_cast<std::uint64_t>(static_cast<double>(growth.bytes) / density_of(growth.topic));
+    notices.push_back(grown_notice(as_text, topics.at(growth.topic), lookup, hours));
   }
   return notices;
 }
