@@ -57,17 +57,25 @@ struct member_answer {
   std::string failure;  // where it said nothing
   bool denied = false;  // The member responded, but with 401 or 403.
   bool is_other_node = false;  // A different node responded at the member's address.
+  // The member is running, but only the node in -store has reached it. `said` is still empty if the
+  // token may not see other nodes' statuses.
+  bool out_of_reach = false;
 };
-// `target` ("/-/status") of all that are in service, some at once; the others are left out.
-// Behind a proxy, one node collects the statuses, because the members may be out of reach.
-env::awaitable<std::vector<member_answer>> ask_all(env::environment env,
-                                                   std::vector<seen_member> members,
-                                                   std::string target);
 
-// Gets the members' statuses from the node at `base`, which collects them with the cluster's key.
-// An answer that the node cannot supply is left unchanged, and so is one that is already complete.
-env::awaitable<void> complete_statuses(env::environment env, std::string base,
-                                       std::vector<member_answer>& answers);
+// Requests the status of each running member from the node at `base` only.
+env::awaitable<std::vector<member_answer>> ask_statuses_through(env::environment env,
+                                                                std::string base,
+                                                                std::vector<seen_member> members);
+// Requests the status of each running member at its advertised address. If that fails or is slow,
+// the node at `base` supplies the status, because this machine may reach only that node.
+env::awaitable<std::vector<member_answer>> ask_statuses(env::environment env, std::string base,
+                                                        std::vector<seen_member> members);
+// Works like ask_statuses(), for commands that go on to send requests to particular members. It
+// waits for every direct request, so `out_of_reach` is reliable. Use the returned addresses.
+env::awaitable<std::vector<member_answer>> contact_members(env::environment env, std::string base,
+                                                           std::vector<seen_member> members);
+// Returns the error message of such a command for a member that is out of reach.
+std::string out_of_reach_text(const seen_member& m);
 
 // Two members may name the same address, and then one process answers for both. Returns the node
 // that gave this answer of /-/status; empty if that is the member itself, or it does not say.

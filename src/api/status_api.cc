@@ -217,7 +217,7 @@ constexpr json_struct node_status_json([](auto& f, auto& s) {
 
 std::string failure_of(const member_status& m, const ordered_json& said) {
   if (!m.failure.empty() || text_in(said, "node") == format(m.member.id)) return m.failure;
-  return "a different process responds at its address";
+  return other_process_failure;
 }
 
 ordered_json member_status_json(const member_status& m) {
@@ -300,7 +300,10 @@ env::awaitable<result<>> handle_status(status_service& service, const http::requ
                                        http::responder& out) {
   const bool of_all = r.param("nodes").value_or("") == "1";
   std::vector<member_status> nodes;
-  if (of_all) nodes = co_await service.all();
+  if (of_all) {
+    auto collecting = r.header(fresh_statuses_header) ? service.all_fresh() : service.all();
+    nodes = co_await std::move(collecting);
+  }
   const node_status own = visible_to(*r.who, service.now());
   std::string text = of_all ? to_json_with_nodes(own, nodes, *r.who) : to_json(own);
   co_return co_await out.send_json(200, std::move(text), http::json_headers::utf8);

@@ -29,6 +29,7 @@ struct summary_reason {
 
 // The first row that matches a warning's code says why the cluster needs attention.
 constexpr auto summary_reasons = std::to_array<summary_reason>({
+    {"address_unreachable", "a node advertises an address that others cannot reach"},
     {"peer_unreachable", "a node cannot reach another node"},
     {"bucket", "there is a problem with the bucket"},
     {"keep_", "there is a problem with retention"},
@@ -46,6 +47,7 @@ constexpr auto summary_reasons = std::to_array<summary_reason>({
      "new lines are not reaching the stores"},
     {"drain", "a store has been set to drain"},
     {"member_duplicated", "two nodes have the same ID"},
+    {"member_directory_changed", "a node has returned with another data directory"},
     {"member", "a node is missing"},
     {"clock", "a clock is wrong"},
     {"upgrade old_node labels_waiting rule_unreadable", "an upgrade is incomplete"},
@@ -148,8 +150,12 @@ bool is_about_full_disk(const notice& n) {
   return n.code == "disk_full" || n.code == "disk_full_unsaved";
 }
 
+bool is_about_wrong_address(const notice& n) {
+  return n.code == "address_unreachable";
+}
+
 bool is_about_broken_link(const notice& n) {
-  return n.code == "peer_unreachable";
+  return n.code == "peer_unreachable" || is_about_wrong_address(n);
 }
 
 // Such a node expects complete results, because it has all its data, but it cannot read that data.
@@ -439,6 +445,29 @@ std::set<std::string> subjects_of(const std::vector<notice>& notices,
   return ids;
 }
 
+// A node that advertises the wrong address seems to be down, but advice to restart or forget it
+// would not help. This marks that advice as covered.
+void mark_wrong_address_symptoms(node_reports& all) {
+  std::set<std::string> ids;
+  for (const node_report& r : all) {
+    if (r.status) ids.merge(subjects_of(r.status->attention, is_about_wrong_address));
+  }
+  for (node_report& r : all) {
+    if (!r.status || ids.empty()) continue;
+    for (notice& n : r.status->attention) {
+      const bool is_symptom = is_about_absent_node(n) || n.code == "peer_unreachable";
+      const bool is_general = n.code == "too_few_stores" || n.code == "members_suspect";
+      if (is_general || (is_symptom && ids.contains(value_in(n, "id")))) {
+        n.values.emplace(covered_by_key, "address_unreachable");
+      }
+    }
+  }
+  // The notice proves that the node is running, whatever gossip has concluded.
+  for (node_report& r : all) {
+    if (ids.contains(r.id) && r.state != "left") r.state = "alive";
+  }
+}
+
 // A broken link needs no problem of its own if the node appears to be down altogether.
 void remove_links_to_absent_nodes(const node_reports& all, std::vector<notice>& notices) {
   std::set<std::string> absent = subjects_of(notices, is_about_absent_node);
@@ -458,12 +487,15 @@ void list_problems(const node_reports& all, std::vector<notice> notices, const c
   const std::set<std::string> blocked = subjects_of(notices, is_about_broken_link);
   std::stable_partition(notices.begin(), notices.end(), is_about_broken_link);
   std::stable_partition(notices.begin(), notices.end(), is_about_absent_node);
+  std::stable_partition(notices.begin(), notices.end(), is_about_wrong_address);
+  const std::set<std::string> misplaced = subjects_of(notices, is_about_wrong_address);
   for (const notice& n : notices) v.problems.push_back({n});
   const std::string effect = worst.may_lack_lines() ? "query results may be incomplete: "
                                                     : "query results are complete without ";
   std::set<std::string> absent;
   for (coverage_gap gap : worst.missing) {
     if (gap.kind == gap_kind::node_failed && failing.contains(gap.node)) continue;
+    if (is_absence(gap) && misplaced.contains(gap.node)) continue;
     const auto at = std::ranges::find_if(notices, [&](const notice& n) {
       return is_about_absent_node(n) && !gap.node.empty() && value_in(n, "id") == gap.node;
     });
@@ -561,7 +593,9 @@ std::string summary_of(const node_reports& all, const std::vector<notice>& warni
     if (down.empty()) out += complete ? " and query results " + are_complete : ". " + results;
     return v.state == "ok" ? out : "Your token cannot see warnings. " + out;
   }
-  if (!down.empty()) {
+  // A node that has returned with another data directory is listed twice, but is not down.
+  const auto returned = std::ranges::count(warnings, "member_directory_changed", &notice::code);
+  if (std::ssize(down) > returned) {
     const bool confirmed = !nodes_that_are(v, {"down", "stopped"}).empty();
     return some_nodes_are(down, total, confirmed ? "down" : "not responding") + results;
   }
@@ -578,6 +612,7 @@ std::string summary_of(const node_reports& all, const std::vector<notice>& warni
 
 status_verdict verdict_of(node_reports reports) {
   status_verdict v;
+  mark_wrong_address_symptoms(reports);
   const std::optional<coverage> reported = worst_coverage(reports);
   const coverage worst = reported.value_or(coverage());
   for (const node_report& r : reports) v.nodes.push_back(describe_node(r, reports, worst.missing));

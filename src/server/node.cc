@@ -369,7 +369,7 @@ env::awaitable<result<>> process::impl::start() {
   if (columns_) co_await columns_->look();
   documents_->warn_of_single_copies([this] { return has_other_nodes(); });
   queries_->local.use_formats_check([this] { return documents_->caught_up(); });
-  links_.emplace(env_, members_);
+  gossip_.on_packet(std::bind_front(&link_watch::note_packet, &links_.emplace(env_, members_)));
   make_upkeep();
   for (const auto& f : *features_) f->start(loops_);
   add_routes();

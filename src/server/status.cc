@@ -37,6 +37,8 @@ constexpr duration leased_queue_patience = std::chrono::minutes(15);
 constexpr duration status_check_every = std::chrono::seconds(10);
 constexpr duration disk_wait_reported_after = std::chrono::seconds(15);
 constexpr duration statuses_fresh_for = std::chrono::seconds(2);
+// This only lets the callers that waited for a round use its responses.
+constexpr duration fresh_statuses_shared_for = std::chrono::milliseconds(10);
 constexpr duration status_answer_wait = std::chrono::seconds(4);
 
 wall_time begin_of(std::uint64_t window) {
@@ -86,7 +88,9 @@ status_reporter::status_reporter(env::environment env, parts of, metrics_registr
                                     "missing), and 2 is partial (lines may be missing).")),
       registry_(registry),
       queue_moved_(since_),
-      round_(env.loop, env.clock, statuses_fresh_for, [this] { return ask_all_members(); }) {
+      round_(env.loop, env.clock, statuses_fresh_for, [this] { return ask_all_members(); }),
+      fresh_round_(env.loop, env.clock, fresh_statuses_shared_for,
+                   [this] { return ask_all_members(); }) {
   // report_queue_losses() has already reported the damage that was found at startup.
   if (of_.in != nullptr) damaged_in_queue_ = of_.in->log().lost().count();
 }
@@ -431,6 +435,11 @@ env::awaitable<void> status_reporter::run() {
 
 env::awaitable<std::vector<api::member_status>> status_reporter::all() {
   co_await round_.refresh();
+  co_return of_members_;
+}
+
+env::awaitable<std::vector<api::member_status>> status_reporter::all_fresh() {
+  co_await fresh_round_.refresh();
   co_return of_members_;
 }
 

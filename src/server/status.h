@@ -93,6 +93,8 @@ class status_reporter final : public api::status_service {
   // Sorted by id, without members that left and kept no records. However many clients ask, the
   // other members are asked at most once in two seconds.
   env::awaitable<std::vector<api::member_status>> all() override;
+  // Concurrent callers share one round of requests.
+  env::awaitable<std::vector<api::member_status>> all_fresh() override;
   // Returns the merged loss logs of all running nodes. It also refreshes the result of all().
   env::awaitable<std::vector<loss::entry>> current_losses();
   // Counts this node's current warnings for /metrics.
@@ -136,6 +138,7 @@ class status_reporter final : public api::status_service {
   std::optional<boot_time> log_shortage_at_;
   std::vector<api::member_status> of_members_;
   shared_round round_;
+  shared_round fresh_round_;
 };
 
 }  // namespace oklog::node

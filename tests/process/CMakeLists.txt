@@ -19,6 +19,7 @@ set(of_release access_tour affected agents alert_split alerts bucket_files bucke
 # A test is in the quick tier unless it is listed here (see cmake/tiers.cmake). The full tier covers packaging and
 # long faults. The long tier looks for rare faults, or needs servers that take long to install.
 set(full alert_split archive bench_real image manifests package
+  real_cause
   copies every_input fire_netns fleet_crowd former_id_expiry gossip_netns lost_node parallel_load transfer_kill web_sign_in_browser)
 set(long bucket_ceph bucket_minio chart kafka_kill kill_loop kubernetes_real rabbitmq_kill rotation_loop signon_proxy)
 # What waits for most of its time, for others to be missed or to try again: some of its tests run at once.

@@ -93,17 +93,15 @@ env::awaitable<int> watch(env::environment env, seen_member of) {
 }
 
 // Without the others that are draining themselves, or do not answer.
-env::awaitable<result<std::vector<seen_member>>> able_to_hold(env::environment env,
-                                                              std::vector<seen_member> members,
-                                                              std::string name) {
-  const auto answers = co_await ask_all(env, std::move(members), "/-/status");
+result<std::vector<seen_member>> able_to_hold(const std::vector<member_answer>& answers,
+                                              const std::string& name) {
   std::vector<seen_member> able;
   for (const member_answer& a : answers) {
-    if (a.denied && a.member.has_store()) co_return fail(errc::invalid, a.failure);
+    if (a.denied && !a.said && a.member.has_store()) return fail(errc::invalid, a.failure);
     const bool drains = a.said && store_status_in(*a.said).draining;
     if (a.member.name == name || (a.said && !drains)) able.push_back(a.member);
   }
-  co_return able;
+  return able;
 }
 
 // Nothing where the others can hold what the store lets go of.
@@ -125,25 +123,15 @@ std::string too_few_others(const std::vector<seen_member>& members, const std::s
 }
 
 // Why that member cannot be told; empty: it can. Another node may answer at its address.
-env::awaitable<std::string> why_not(env::environment env, seen_member m) {
-  if (!m.has_store()) co_return "that node has no store to drain, so you can simply stop it";
-  if (!m.in_service()) {
-    co_return "that node is not running (" + printable(m.state) +
-        "). Start it and try again. If its disk is lost, run `oklog forget` instead";
-  }
-  std::vector<seen_member> only(1, m);
-  const auto answers = co_await ask_all(env, std::move(only), "/-/status");
-  const member_answer& a = answers.front();
-  if (a.denied) co_return a.failure;
-  if (!a.said) co_return "that node did not respond at " + printable(m.api) + ": " + a.failure;
-  const std::string other = other_speaker(m, *a.said);
-  if (other.empty()) co_return "";
-  co_return "another node, " + printable(other) + ", responds at that node's address " +
-      printable(m.api);
+std::string why_not(const member_answer& a) {
+  if (a.out_of_reach) return out_of_reach_text(a.member);
+  if (a.denied || a.is_other_node) return printable(a.failure);
+  if (a.said) return "";
+  return printable("that node did not respond at " + a.member.api + ": " + a.failure);
 }
 
 env::awaitable<int> drain(env::environment env, drain_options o, std::string base) {
-  const auto members = co_await ask_members(env, std::move(base));
+  const auto members = co_await ask_members(env, base);
   if (!members) co_return say("drain", members.error().what, exit_error);
   const auto name = find_running(o.name, *members);
   if (!name) co_return say("drain", name.error().what, exit_code_of(name.error()));
@@ -151,19 +139,32 @@ env::awaitable<int> drain(env::environment env, drain_options o, std::string bas
                                   [&name](const seen_member& m) { return m.name == *name; });
   if (found == members->end())
     co_return say("drain", "no node has that name or ID. See `oklog members`", exit_failed);
-  const std::string refused = co_await why_not(env, *found);
+  if (!found->has_store()) {
+    co_return say("drain", "that node has no store to drain, so you can simply stop it",
+                  exit_failed);
+  }
+  if (!found->in_service()) {
+    co_return say("drain",
+                  "that node is not running (" + printable(found->state) +
+                      "). Start it and try again. If its disk is lost, run `oklog forget` instead",
+                  exit_failed);
+  }
+  const auto answers = co_await contact_members(env, std::move(base), *members);
+  const member_answer& chosen =
+      *std::ranges::find(answers, *name, [](const member_answer& a) { return a.member.name; });
+  const std::string refused = why_not(chosen);
   if (!refused.empty()) co_return say("drain", refused, exit_failed);
   if (!o.cancel) {
-    const auto able = co_await able_to_hold(env, *members, *name);
+    const auto able = able_to_hold(answers, *name);
     if (!able) co_return say("drain", able.error().what, exit_failed);
     const std::string few = too_few_others(*able, *name);
     if (!few.empty()) co_return say("drain", few, exit_failed);
   }
   const std::string target = o.cancel ? "/-/drain?cancel" : "/-/drain";
-  const auto told = co_await tell(env, found->url(target));
+  const auto told = co_await tell(env, chosen.member.url(target));
   if (!told) co_return say("drain", told.error().what, exit_failed);
   if (o.cancel || o.no_wait) co_return exit_done;
-  co_return co_await watch(env, *found);
+  co_return co_await watch(env, chosen.member);
 }
 
 }  // namespace

@@ -38,6 +38,20 @@ std::string url_on_store(const std::string& base, const std::vector<seen_member>
   return use_base ? base + target : store->url(target);
 }
 
+// Returns the running members with addresses that work here. Fails if a store is out of reach.
+env::awaitable<result<std::vector<seen_member>>> reachable_members(
+    env::environment env, std::string base, std::vector<seen_member> members) {
+  const auto answers = co_await contact_members(env, std::move(base), std::move(members));
+  std::vector<seen_member> running;
+  for (const member_answer& a : answers) {
+    if (a.out_of_reach && a.member.has_store()) {
+      co_return fail(errc::unavailable, out_of_reach_text(a.member));
+    }
+    running.push_back(a.member);
+  }
+  co_return running;
+}
+
 // A node that has just crashed is a suspect for a few seconds, during which it cannot be removed.
 // Each node ends its suspicion separately, so this waits for the node at `base` to do so, and
 // returns that node's list of members.
@@ -140,6 +154,10 @@ env::awaitable<int> give_up(env::environment env, std::string base, std::string 
   const auto name = find_name(text, *members);
   if (!name) co_return say("forget", name.error().what, exit_code_of(name.error()));
   std::string store = url_on_store(base, *members, "");
+  if (store != base) {
+    const auto running = co_await reachable_members(env, base, *members);
+    if (!running) co_return say_failure(running.error());
+  }
   const auto done = co_await tell_store(env, std::move(store), *name, true);
   if (!done) co_return say_failure(done.error());
   (void)write_out(
@@ -168,8 +186,11 @@ env::awaitable<int> replace_copies(env::environment env, std::string base, std::
   if (has_store && std::ranges::none_of(*members, is_running_store)) {
     co_return say("forget", "no store is running to replace the replicas. Start one", exit_failed);
   }
-  for (const seen_member& m : *members) {
-    if (!has_store || !is_running_store(m)) continue;
+  result<std::vector<seen_member>> running = std::vector<seen_member>();
+  if (has_store) running = co_await reachable_members(env, base, *members);
+  if (!running) co_return say_failure(running.error());
+  for (const seen_member& m : *running) {
+    if (!m.has_store()) continue;
     const auto done = co_await tell_store(env, m.url(""), *name, false);
     if (!done) co_return say_failure(with_context("store " + m.name, done.error()));
   }

@@ -29,20 +29,12 @@ env::awaitable<int> show(command_caller& self, std::string base, status_options 
   if (!members) co_return say("status", members.error().what, exit_error);
   s.members = std::move(*members);
   // A sign-in is not sent to discovered addresses, so the node at `base` collects the statuses.
-  if (self.is_signed_in()) {
-    for (const seen_member& m : s.members) {
-      if (m.in_service()) s.answers.push_back({m, std::nullopt, "", true});
-    }
-  } else {
-    s.answers = co_await ask_all(env, s.members, "/-/status");
-  }
+  auto asking = self.is_signed_in() ? ask_statuses_through(env, base, s.members)
+                                    : ask_statuses(env, base, s.members);
+  s.answers = co_await std::move(asking);
   for (const member_answer& a : s.answers) {
-    if (self.is_signed_in() || self.has_withheld_token_from(a.member.api)) {
-      s.asked_without_token.insert(a.member.name);
-    }
+    if (self.has_withheld_token_from(a.member.api)) s.asked_without_token.insert(a.member.name);
   }
-  if (!s.asked_without_token.empty()) co_await complete_statuses(env, base, s.answers);
-  drop_answers_of_others(s.answers);
   if (o.lists_losses) co_return list_losses(s, o.as_json);
   s.ignores_losses = o.ignores_losses;
   const bool wrap = isatty(STDOUT_FILENO) == 1;

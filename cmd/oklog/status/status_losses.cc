@@ -102,7 +102,10 @@ int list_losses(const cluster_status& s, bool as_json) {
   for (std::size_t i = 0; i < v.nodes.size(); ++i) {
     const std::string node = "Node " + v.nodes[i].label;
     if (i >= s.answers.size()) {
-      if (!v.nodes[i].condition.empty()) missing.push_back(node + " is not running");
+      const std::string& condition = v.nodes[i].condition;
+      if (condition.empty()) continue;
+      const bool is_running = condition == "unreachable";
+      missing.push_back(node + (is_running ? " is unreachable" : " is not running"));
     } else if (const member_answer& a = s.answers[i]; !a.said) {
       missing.push_back(std::string(node).append(" could not be queried: ").append(a.failure));
     } else if (!a.said->contains("losses")) {

@@ -208,7 +208,7 @@ api::status_verdict verdict_from(const cluster_status& s, const node_statuses& n
     const member_answer& a = s.answers[i];
     // A node that merely asked for the token is up, although its status is unknown.
     const bool wants_token = a.denied && s.asked_without_token.contains(a.member.name);
-    if (a.said || wants_token) reports[i].status = nodes[i];
+    if (a.said || wants_token || a.out_of_reach) reports[i].status = nodes[i];
     if (a.said && s.ignores_losses) api::remove_losses(*reports[i].status);
     // Suggest a restart here, because the other nodes take several seconds to report a failed node.
     const bool is_running = a.denied || a.is_other_node;

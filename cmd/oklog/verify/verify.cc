@@ -122,9 +122,20 @@ env::awaitable<bool> is_lone(env::environment env, const verify_input& in) {
 }
 
 env::awaitable<int> verify(env::environment env, const verify_options& o, std::string base) {
-  const auto members = co_await ask_members(env, std::move(base));
+  auto members = co_await ask_members(env, base);
   if (!members) co_return say("verify", members.error().what, exit_error);
+  const auto answers = co_await contact_members(env, std::move(base), *members);
+  for (const member_answer& a : answers) {
+    std::ranges::find(*members, a.member.name, &seen_member::name)->api = a.member.api;
+  }
   verify_input in = stores_of(*members);
+  // Comparing only some of the stores would report the others' replicas as missing.
+  for (const member_answer& a : answers) {
+    if (!a.out_of_reach || !a.member.has_store()) continue;
+    for (verified_store& s : in.stores) s.failure = out_of_reach_text(a.member);
+    if (o.json) (void)write_out(report_json(in, compare(in)).dump(2) + "\n");
+    co_return say("verify", out_of_reach_text(a.member), exit_partial);
+  }
   const bool lone = co_await is_lone(env, in);
   if (lone) in.factor = 1;
   co_await compare_bucket(env, in);

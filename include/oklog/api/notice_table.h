@@ -412,7 +412,12 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "running and reachable"},
     {"peer_unreachable",
      "requests between nodes fail because {nodes} cannot reach {node} at {api} ({reason}). Check "
-     "that the node is running, and that no firewall blocks this address"},
+     "that the node is running, that no firewall blocks this address, and that the node advertises "
+     "the right one (-cluster.advertise-addr)"},
+    {"address_unreachable",
+     "node {node} is running, but {nodes} cannot reach it at its advertised address {api}. Its "
+     "packets arrive from {source} instead. Restart it with -cluster.advertise-addr set to an "
+     "address that all nodes can reach, or let the firewall pass the current one"},
     {"member_dead", "node {id} at {api} is down",
      "Restart it. If its disk is permanently lost, run {command}"},
     {"member_needed", "node {id} at {api} is down",
@@ -427,8 +432,14 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"member_stopped", "node {id} at {api} was stopped",
      "Restart it. If it will not return, run {command} to replace its replicas immediately"},
     {"member_replaced",
-     "node {other} now uses the address {api}, which belonged to node {id}. If the old node's disk "
-     "is permanently lost, run {command}"},
+     "node {other} now uses the address {api}, which belonged to node {id}. Start the old node "
+     "with its data directory. If it was recreated with an empty one, mount its old directory or "
+     "volume. If the old node's disk is permanently lost, run {command}"},
+    {"member_directory_changed",
+     "node {name} has returned with {starts|an empty|a different} data directory, so the cluster "
+     "is missing its previous one. If that is a mistake, stop the node, mount the previous "
+     "directory or volume, and start the node again. If the previous directory is permanently lost "
+     "or no longer needed, run {command}"},
     {"member_duplicated",
      "two running nodes have the ID of node {id} because a data directory was copied. Stop the "
      "node that runs on the copy, set store_id to {new_id} in the oklog.json file in its "

@@ -202,7 +202,14 @@ class status_service {
   virtual ~status_service() = default;
   virtual node_status now() const = 0;
   virtual env::awaitable<std::vector<member_status>> all() = 0;
+  // Works like all(), but does not use the responses that were collected for an earlier request.
+  virtual env::awaitable<std::vector<member_status>> all_fresh() = 0;
 };
+
+// Selects all_fresh() for /-/status?nodes=1. Older nodes ignore this header.
+inline constexpr const char* fresh_statuses_header = "X-Oklog-Fresh";
+// The error in /-/status?nodes=1 for a node whose address leads to another node.
+inline constexpr const char* other_process_failure = "a different process responds at its address";
 
 // `service` outlives the router.
 void add_status_route(http::router& routes, status_service& service);

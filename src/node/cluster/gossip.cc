@@ -187,6 +187,7 @@ void gossip::take(const env::packet& p) {
   if (!opened) refused_from_ = p.from;  // counted by the guard
   if (!opened || !from) return;
   swim_->receive(env_.clock.boot(), *from, *opened);
+  if (packet_listener_) packet_listener_(*from, *opened);
 }
 
 env::awaitable<void> gossip::timer_loop() {

@@ -129,6 +129,9 @@ class gossip {
   result<> forget(const ulid& id);
   // Told of the address that others are told from now on, where this machine has got another one.
   void on_moved(std::function<void(const cluster::address&)> told) { moved_ = std::move(told); }
+  // Calls `listener` with the source and the contents of each accepted datagram.
+  using packet_listener = std::function<void(const cluster::address&, std::string_view)>;
+  void on_packet(packet_listener listener) { packet_listener_ = std::move(listener); }
   // Tells everybody, where it is another sixteenth than before.
   void set_free_space(env::disk_space space);
   // Once, and for ever.
@@ -212,6 +215,7 @@ class gossip {
   env::endpoint api_;
   bool address_settled_ = false;  // a peer on another machine is known: it is no guess any more
   std::function<void(const cluster::address&)> moved_;
+  packet_listener packet_listener_;
   std::function<void(const cluster::keyring&)> keys_read_;
   env::event sooner_;  // the machine wants to be woken before the time that its timer waits for
   boot_time timer_until_{};

@@ -140,9 +140,56 @@ std::vector<api::notice> advice_on_stopped(const accounting& who, const cluster:
   if (may_hold_only_replica(who, m.id)) {
     return advice(who, m.id, format(m.data.api()), "member_stopped");
   }
-  return {make_notice(
+  api::notice stopped = make_notice(
       "member_stopped",
-      {{"id", format(m.id)}, {"api", format(m.data.api())}, {"command", forget_command(m.id)}})};
+      {{"id", format(m.id)}, {"api", format(m.data.api())}, {"command", forget_command(m.id)}});
+  const cluster::member* const successor = running_at(who, format(m.data.api()));
+  if (successor == nullptr) return {stopped};
+  stopped.values.emplace("other", format(successor->id));
+  const api::notice replaced = make_notice("member_replaced", stopped.values);
+  return {replaced, alias_of(replaced, stopped)};
+}
+
+// Returns the running node that seems to be the absent one with another data directory, or null.
+// Equal names are not enough, because nodes on one machine have the same name by default.
+const cluster::member* namesake_of(const accounting& who, const ulid& gone,
+                                   const std::string& address) {
+  const auto old = std::ranges::find(who.members, gone, &cluster::member::id);
+  const bool is_listed = old != who.members.end();
+  const std::string name = is_listed ? node_name_of(old->data) : who.roster.node_name(gone);
+  const auto has_name = [&name](const cluster::member& m) {
+    return !name.empty() && in_service(m) && node_name_of(m.data) == name;
+  };
+  const cluster::member* const in_place = running_at(who, address);
+  if (in_place != nullptr && has_name(*in_place)) return in_place;
+  if (std::ranges::count_if(who.members, has_name) != 1) return nullptr;
+  const cluster::member& found = *std::ranges::find_if(who.members, has_name);
+  const std::string api = format(found.data.api());
+  const bool same_ip = address.starts_with(api.substr(0, api.rfind(':') + 1));
+  if (same_ip && found.data.starts > 1) return nullptr;
+  if (!is_listed) return &found;
+  // An incarnation begins with the time at which the process started. A replacement may start
+  // before the cluster has noticed a crash.
+  const wall_time started = from_unix_ms(static_cast<std::int64_t>(found.incarnation >> 16));
+  const duration margin = same_ip ? duration::zero() : std::chrono::minutes(1);
+  return started + margin >= who.now - (who.boot - old->since) ? &found : nullptr;
+}
+
+// Replaces the advice to restart a node that is already running with another data directory.
+std::vector<api::notice> with_changed_directory(const accounting& who, const ulid& gone,
+                                                const std::string& address,
+                                                std::vector<api::notice> notices) {
+  const cluster::member* const namesake = namesake_of(who, gone, address);
+  const bool needs_no_restart = notices.front().code.ends_with("_copies");
+  if (namesake == nullptr || needs_no_restart) return notices;
+  const api::notice cause =
+      make_notice("member_directory_changed", {{"id", format(gone)},
+                                               {"name", node_name_of(namesake->data)},
+                                               {"starts", std::to_string(namesake->data.starts)},
+                                               {"command", notices.front().values.at("command")}});
+  for (api::notice& n : notices) n = alias_of(cause, n);
+  notices.insert(notices.begin(), cause);
+  return notices;
 }
 
 // Returns advice about the old queue of a node that restarted with a different ingest directory.
@@ -165,17 +212,16 @@ std::vector<api::notice> missing_member_notices(const accounting& who) {
   std::vector<api::notice> notices;
   for (const cluster::member& m : who.members) {
     if (in_service(m) || !missed(who.roster, m.id) || !named(m.id)) continue;
-    if (!took_records(m)) {
-      add_notices(notices, advice_on_stopped(who, m));
-      continue;
-    }
+    const std::string address = format(m.data.api());
     const bool dead = m.state == cluster::state::dead;
     const notice_code why = dead ? notice_code("member_dead") : notice_code("member_kept_lines");
-    add_notices(notices, advice(who, m.id, format(m.data.api()), why));
+    auto usual = took_records(m) ? advice(who, m.id, address, why) : advice_on_stopped(who, m);
+    add_notices(notices, with_changed_directory(who, m.id, address, std::move(usual)));
   }
   for (const auto& [id, address] : forgotten(who)) {
     if (!named(id)) continue;
-    add_notices(notices, advice(who, id, address, "member_not_seen"));
+    auto usual = advice(who, id, address, "member_not_seen");
+    add_notices(notices, with_changed_directory(who, id, address, std::move(usual)));
   }
   for (const auto& [id, e] : who.roster.ingesters()) {
     const bool directory = e.queue_starts > 0 && !e.handed_over;
