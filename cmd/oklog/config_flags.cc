@@ -29,7 +29,7 @@ constexpr std::string_view vital_settings[] = {
     "store.path", "ingest.path", "spool", "bucket", "bucket.",
     // Access control
     "access", "oidc.", "tls.", "proxy", "cluster.keyring", "cluster.encrypt", "ingest.fluent-key",
-    "listen", "api", "api.host", "cluster", "ingest.fast", "ingest.durable"};
+    "listen", "api", "api.host", "api.local", "cluster", "ingest.fast", "ingest.durable"};
 
 std::vector<std::string> typed_configs(const std::vector<std::string>& args) {
   std::vector<std::string> paths;

@@ -70,7 +70,7 @@ constexpr verb verbs[] = {
     {"forget", "Remove a permanently stopped node", run_forget},
     {"token", "Create an access token", run_token},
     {"tls", "Create TLS certificates", run_tls},
-    {"health", "Like status, but ignores the loss log (for container health checks)", run_health},
+    {"health", "Like status, but ignores the loss log (for health checks)", run_health},
     {nullptr, "ADVANCED", nullptr},
     {"ingest", "Run a node that only receives lines", run_ingest, true},
     {"store", "Run a node that only stores and searches lines", run_store, true},

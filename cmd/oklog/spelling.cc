@@ -9,6 +9,7 @@
 #include "oklog/base/ascii.h"
 #include "oklog/base/edit_distance.h"
 #include "oklog/base/text.h"
+#include "oklog/env/container.h"
 #include "oklog/query/terminal.h"
 
 namespace oklog::cmd {
@@ -249,6 +250,7 @@ std::vector<std::string> oklog_variables() {
   for (char** at = ::environ; at != nullptr && *at != nullptr; ++at) {
     const std::string_view entry(*at);
     std::string name(entry.substr(0, entry.find('=')));
+    if (name == env::container_variable) continue;
     if (name.starts_with(settings_begin) && !is_kubernetes(name)) out.push_back(std::move(name));
   }
   std::sort(out.begin(), out.end());

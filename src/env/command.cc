@@ -12,10 +12,10 @@
 #include <utility>
 #include <vector>
 
+#include "env/child_process.h"
 #include "env/descriptor.h"
 #include "env/input.h"
 #include "env/loop.h"
-#include "env/posix_error.h"
 #include "oklog/env/task_group.h"
 
 namespace oklog::env {
@@ -25,15 +25,13 @@ constexpr duration look_for_end = std::chrono::milliseconds(50);
 constexpr int patience_looks = 40;  // The number of checks for an exit after SIGTERM.
 
 // Waits on a separate thread, so that a command that ignores SIGTERM does not block the caller.
-void end_group(pid_t leader) {
-  ::kill(-leader, SIGTERM);
-  std::thread([leader] {
-    for (int looks = 0; looks < patience_looks; ++looks) {
-      if (::waitpid(leader, nullptr, WNOHANG) != 0) return;
+void end_group(std::shared_ptr<child_process> leader) {
+  leader->signal_group(SIGTERM);
+  std::thread([leader = std::move(leader)] {
+    for (int looks = 0; !leader->exit_status(); ++looks) {
+      if (looks == patience_looks) leader->signal_group(SIGKILL);
       std::this_thread::sleep_for(look_for_end);
     }
-    ::kill(-leader, SIGKILL);
-    (void)uninterrupted([&] { return ::waitpid(leader, nullptr, 0); });
   }).detach();
 }
 
@@ -53,8 +51,9 @@ result<> judge(int status) {
 
 class command_output final : public stream {
  public:
-  command_output(scheduler& loop, std::unique_ptr<stream> out, pid_t leader)
-      : loop_(loop), out_(std::move(out)), leader_(leader) {}
+  command_output(scheduler& loop, std::unique_ptr<stream> out,
+                 std::shared_ptr<child_process> leader)
+      : loop_(loop), out_(std::move(out)), leader_(std::move(leader)) {}
   ~command_output() override { stop(); }
 
   awaitable<result<std::size_t>> read_some(char* out, std::size_t size) override {
@@ -81,12 +80,10 @@ class command_output final : public stream {
  private:
   // The command may keep running after it has closed its output.
   awaitable<result<>> until_ended() {
-    while (leader_ > 0) {
-      int status = 0;
-      const pid_t ended = ::waitpid(leader_, &status, WNOHANG);
-      if (ended != 0) {
-        leader_ = 0;
-        co_return ended > 0 ? judge(status) : result<>{};
+    while (leader_) {
+      if (const auto status = leader_->exit_status()) {
+        leader_.reset();
+        co_return judge(*status);
       }
       co_await loop_.sleep(look_for_end);
       const bool stopped = co_await is_cancelled();
@@ -95,12 +92,12 @@ class command_output final : public stream {
     co_return result<>{};
   }
   void stop() {
-    if (leader_ > 0) end_group(std::exchange(leader_, 0));
+    if (leader_) end_group(std::move(leader_));
   }
 
   scheduler& loop_;
   std::unique_ptr<stream> out_;
-  pid_t leader_;  // The process group leader, or 0 once it has exited.
+  std::shared_ptr<child_process> leader_;  // The process group leader, or null once it has exited.
 };
 
 std::vector<char*> environment_of_others() {
@@ -159,9 +156,13 @@ result<std::unique_ptr<stream>> start_command(environment env, const std::string
   }
   const descriptor reading(ends[0]);
   descriptor writing(ends[1]);
-  pid_t leader = 0;
-  const int bad = spawn(command, writing.get(), leader);
-  if (bad != 0) {
+  int bad = 0;
+  const auto leader = child_process::start([&] {
+    pid_t id = 0;
+    bad = spawn(command, writing.get(), id);
+    return bad == 0 ? id : 0;
+  });
+  if (!leader) {
     return fail(errc::io, std::string("cannot start /bin/sh: ") + std::strerror(bad));
   }
   writing.reset();  // Close our write end, because reads would otherwise never see EOF.

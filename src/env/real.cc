@@ -3,6 +3,7 @@
 #include <sys/random.h>
 #include <sys/resource.h>
 #include <time.h>
+#include <unistd.h>
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
@@ -10,6 +11,7 @@
 #include <csignal>
 #include <utility>
 
+#include "env/child_process.h"
 #include "env/cores.h"
 #include "env/input.h"
 #include "env/loop.h"
@@ -85,6 +87,14 @@ awaitable<void> mind_heap(real_loop& loop) {
   }
 }
 
+// Polls, because a handler for SIGCHLD would interrupt the system calls of other threads.
+awaitable<void> keep_reaping_orphans(real_loop& loop) {
+  while (true) {
+    co_await loop.sleep(std::chrono::seconds(1));
+    child_process::reap_orphans();
+  }
+}
+
 awaitable<void> keep_value(awaitable<int> main, int* value) {
   *value = co_await std::move(main);
 }
@@ -125,6 +135,7 @@ int real_world::run(awaitable<int> main, std::function<void(int)> on_signal,
   asio::co_spawn(loop, stop_when_ended(root, loop), asio::detached);
   if (!std::exchange(impl_->minds_heap, true)) {
     asio::co_spawn(loop, mind_heap(impl_->loop), asio::detached);
+    if (::getpid() == 1) asio::co_spawn(loop, keep_reaping_orphans(impl_->loop), asio::detached);
   }
   loop.run();
   ASSERT(root.size() == 0, "the loop stops before main has ended");

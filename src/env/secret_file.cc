@@ -10,6 +10,7 @@
 #include <cerrno>
 
 #include "env/descriptor.h"
+#include "oklog/env/container.h"
 
 namespace oklog::env {
 namespace {
@@ -30,6 +31,7 @@ std::string group_name() {
   group entry{};
   group* found = nullptr;
   const gid_t id = ::getegid();
+  if (in_container()) return std::to_string(id);  // The host does not know the container's groups.
   const int failed = ::getgrgid_r(id, &entry, buffer.data(), buffer.size(), &found);
   return failed == 0 && found != nullptr ? found->gr_name : std::to_string(id);
 }
@@ -50,12 +52,14 @@ std::string closed_directory(const std::string& path) {
 
 // Returns the commands that root can run to make the file readable by this process's group.
 std::string how_to_share(const std::string& path) {
-  return "chown root:" + group_name() + " " + path + "; chmod 640 " + path;
+  return "chown root:" + group_name() + " " + path + "; chmod 640 " + path +
+         (in_container() ? " (run this on the host, with the path of the mounted file)" : "");
 }
 
 // Returns advice on how to make the file readable, or "" if permissions are not the problem.
 std::string how_to_read(const std::string& path) {
-  if (::geteuid() == 0 || !is_refused(path, O_RDONLY)) return "";
+  // A container's root may lack the capability to read other users' files.
+  if ((::geteuid() == 0 && !in_container()) || !is_refused(path, O_RDONLY)) return "";
   const std::string closed = closed_directory(path);
   const std::string way_in =
       closed.empty() ? ""

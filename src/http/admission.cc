@@ -28,7 +28,7 @@ constexpr refusal page_of_unknown_host{
     "by a name listed in -api.host"};
 constexpr refusal foreign_host{
     421,
-    "this node has no access file and listens only on localhost, so it refuses unknown host names, "
+    "this node has no access file and is set up for localhost, so it refuses unknown host names, "
     "which a malicious website could use to read its logs"};
 
 // Public routes reveal nothing, and Elasticsearch clients call some of them before they push. The

@@ -7,6 +7,7 @@
 #include "oklog/base/error_cause.h"
 #include "oklog/base/hash.h"
 #include "oklog/base/text.h"
+#include "oklog/env/container.h"
 
 namespace oklog::output {
 namespace {
@@ -35,8 +36,12 @@ std::optional<std::uint64_t> noted_size(std::string_view note) {
 }
 
 // systemd can make a directory read-only for a service even though other processes can write to it.
-error with_systemd_advice(error e, const std::string& directory) {
+error with_read_only_advice(error e, const std::string& directory) {
   if (system_error_of(e) != EROFS) return e;
+  if (env::in_container()) {
+    e.what += ". Mount a volume at " + directory + " that the container's user can write to";
+    return e;
+  }
   e.what +=
       ". If oklog runs under systemd, run: mkdir -p " + directory + "; chown oklog " + directory +
       "; then run `systemctl edit oklog` and add this under [Service]: ReadWritePaths=" + directory;
@@ -58,13 +63,13 @@ result<std::unique_ptr<confirmed_file>> confirmed_file::open(env::filesystem& fs
                                                              std::string path) {
   std::unique_ptr<confirmed_file> out(new confirmed_file(fs, std::move(path)));
   if (const auto made = fs.make_dirs(out->directory_); !made) {
-    return with_systemd_advice(made.error(), out->directory_);
+    return with_read_only_advice(made.error(), out->directory_);
   }
   auto lock = fs.lock(out->path_);  // This creates the file if necessary.
   if (!lock && lock.error().code == errc::busy) {
     return fail(errc::busy, out->path_ + " is being written by another output");
   }
-  if (!lock) return with_systemd_advice(lock.error(), out->directory_);
+  if (!lock) return with_read_only_advice(lock.error(), out->directory_);
   out->lock_ = std::move(*lock);
   TRY_LET(out->file_, fs.open_append(out->path_));
   TRY(out->recover());

@@ -421,7 +421,8 @@ env::awaitable<result<>> process::impl::start() {
 }
 
 env::awaitable<void> process::impl::refuse_foreign_hosts() {
-  if (authorizer_.guards() || !limits_.hosts.empty() || open_to_others(config_)) co_return;
+  if (authorizer_.guards() || !limits_.hosts.empty()) co_return;
+  if (open_to_others(config_) && !config_.api_local) co_return;
   host_names_.emplace(env_, config_, api_->local().port);
   co_await host_names_->refresh();
   limits_.is_foreign_host = [this](std::string_view host) { return host_names_->is_foreign(host); };

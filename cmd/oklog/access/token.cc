@@ -15,6 +15,7 @@
 #include "oklog/base/ascii.h"
 #include "oklog/base/error_cause.h"
 #include "oklog/base/json.h"
+#include "oklog/env/container.h"
 #include "oklog/env/real.h"
 #include "oklog/query/terminal.h"
 #include "oklog/record/topic.h"
@@ -128,8 +129,10 @@ result<> add_line(env::filesystem& fs, const std::string& file, const std::strin
                     "  touch FILE; chmod 640 FILE\n"
                     "To leave the node open to everyone, with admin permission, while you hand out "
                     "tokens:\n"
-                    "  echo 'everyone admin * open' > FILE; chmod 640 FILE\n"
-                    "If you use the Debian package, also run `chown root:oklog FILE`.");
+                    "  echo 'everyone admin * open' > FILE; chmod 640 FILE\n" +
+                    (env::in_container()
+                         ? "For a node in the image, also run `chown root:101 FILE` on the host."
+                         : "If you use the Debian package, also run `chown root:oklog FILE`."));
   }
   if (!path) return path.error();
   TRY_LET(const auto lock, fs.lock(*path));

@@ -21,6 +21,7 @@
 #include "cmd/oklog/forward/file_lines.h"
 #include "cmd/oklog/forward/fleet_flags.h"
 #include "cmd/oklog/forward/input_options.h"
+#include "cmd/oklog/ignored_config.h"
 #include "cmd/oklog/local_node.h"
 #include "cmd/oklog/log_flags.h"
 #include "cmd/oklog/machine_zones.h"
@@ -33,6 +34,7 @@
 #include "cmd/oklog/unused_flags.h"
 #include "cmd/oklog/verbs.h"
 #include "oklog/base/size_text.h"
+#include "oklog/env/container.h"
 #include "oklog/env/env.h"
 #include "oklog/env/real.h"
 #include "oklog/input/topics.h"
@@ -262,6 +264,8 @@ int run_agent(node::forward_config config, const input_options& options, const f
   start_log* const start =
       stderr_is_terminal() ? &start_log::wrap(log, logging.may_be_brief()) : nullptr;
   env::real_world world(std::move(log), 2);
+  warn_of_ignored_config(world.env(), f, given);
+  env::respond_to_health_checks(world.env());
   command_caller self(world.env(), who);
   if (const auto code = self.begin(f, config.targets)) return *code;
   for (const env::address& node : config.fleet.nodes) self.expect(node);
@@ -348,6 +352,7 @@ int run_pipe(node::forward_config config, const std::vector<std::string>& files,
              const std::vector<std::unique_ptr<input_option>>& options, bool named, const flags& f,
              const credentials& who, std::unique_ptr<logger> log) {
   env::real_world world(std::move(log), 1);
+  env::respond_to_health_checks(world.env());
   for (const auto& option : options) {
     const auto applied = option->apply_once(f, world.env(), files, config);
     if (!applied) return say("forward", applied.error().what, exit_usage);

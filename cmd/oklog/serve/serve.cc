@@ -15,6 +15,7 @@
 #include "cmd/oklog/config_watch.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/forward/local_flags.h"
+#include "cmd/oklog/ignored_config.h"
 #include "cmd/oklog/log_flags.h"
 #include "cmd/oklog/machine_name.h"
 #include "cmd/oklog/machine_zones.h"
@@ -32,6 +33,7 @@
 #include "oklog/cluster/node_name.h"
 #include "oklog/cluster/sites.h"
 #include "oklog/env/address.h"
+#include "oklog/env/container.h"
 #include "oklog/env/real.h"
 #include "oklog/http/url.h"
 #include "oklog/node/access_options.h"
@@ -108,6 +110,10 @@ void declare_common(serve_flags& s) {
                 "host names that are allowed in HTTP requests, separated by commas (repeatable; "
                 "default: any, except that a node on localhost without -access refuses unknown "
                 "public names)");
+  s.f.add("api.local", s.config.api_local,
+          "refuse unknown public host names, as a node on localhost does, although the API listens "
+          "on other addresses. Use this in a container whose port is published only on localhost. "
+          "-access and -api.host replace this check");
   s.f.add("addr.file", s.config.addr_file,
           "write the listen addresses to this file once the node is ready");
   s.f.add("cluster", s.cluster, "listen address for gossip (UDP and TCP)");
@@ -530,7 +536,9 @@ int serve(const std::vector<std::string>& args, serve_flags& s) {
   const env::environment env = world.env();
   for (node::syslog_listen& port : s.config.in.syslog)
     port.node_zone = *machine_zones(env)->local();
+  warn_of_ignored_config(env, s.f, given);
   node::process process(env, s.config);
+  env::respond_to_health_checks(env, [&process] { return process.ready(); });
   std::unique_ptr<node::local_inputs> local;
   if (s.local) {
     const env::environment for_inputs = process.with_loss_log(env);

@@ -8,6 +8,7 @@
 #include "oklog/base/shell_word.h"
 #include "oklog/base/text.h"
 #include "oklog/cluster/address.h"
+#include "oklog/env/container.h"
 #include "oklog/env/task_group.h"
 #include "oklog/output/output.h"
 #include "oklog/query/terminal.h"
@@ -104,7 +105,8 @@ std::string access_sentence(const starting_node& node) {
   if (open.empty()) return who + "; all its users can read, write and erase logs";
   return who +
          (api_open ? "; anyone there can read, write and erase logs" : ", without a password") +
-         " (restrict it with -listen localhost or -access)";
+         (env::in_container() ? " (publish these ports only on 127.0.0.1, or use -access)"
+                              : " (restrict it with -listen localhost or -access)");
 }
 
 // Returns the address that a client on this machine would use for the given port.

@@ -20,6 +20,7 @@
 #include "oklog/base/result.h"
 #include "oklog/base/text.h"
 #include "oklog/document/document.h"
+#include "oklog/env/container.h"
 #include "oklog/env/fs.h"
 #include "oklog/env/real.h"
 #include "oklog/env/task_group.h"
@@ -268,6 +269,7 @@ std::optional<int> read_words(const flags& f, transfer_options& o, node::transfe
 int run_in_foreground(const flags& f, transfer_options& o, node::transfer_config c) {
   env::share_one_heap();
   env::real_world world(make_stderr_logger(log_level::warn), 2);
+  env::respond_to_health_checks(world.env());
   if (auto code = read_range(f, o, world.env().clock.now(), c)) return *code;
   if (auto code = read_list(f, o.asked.pattern, world.env().fs)) return *code;
   c.question = question_of(o.asked);

@@ -11,6 +11,7 @@
 #include "cmd/oklog/status/status_screen.h"
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
+#include "oklog/env/container.h"
 #include "oklog/env/real.h"
 
 namespace oklog::cmd {
@@ -67,11 +68,23 @@ env::awaitable<int> show_agent(env::environment env, std::string base, status_op
   co_return agent_attention(agent).empty() ? exit_done : exit_failed;
 }
 
+// Variables such as OKLOG_STORE do not matter here, because they may be meant for other commands.
+int show_own_process(const flags& f) {
+  for (const std::string& name : f.typed_names()) {
+    if (name != "self") return f.wrong(name, "has no effect with -self");
+  }
+  const result<> checked = env::check_container_process();
+  (void)write_out(checked ? "OK: The oklog process is responding.\n"
+                          : "PROBLEM: " + checked.error().what + "\n");
+  return checked ? exit_done : exit_failed;
+}
+
 int run_status_command(const std::vector<std::string>& args, status_options o) {
   std::string store = "localhost:7650";
   std::string agent;
   std::string dismiss;
   std::vector<std::string> subjects;
+  bool only_self = false;
   credentials who;
   flags f("status",
           "Checks the cluster's health. The first line begins with OK or PROBLEM, or with UNKNOWN\n"
@@ -90,6 +103,9 @@ int run_status_command(const std::vector<std::string>& args, status_options o) {
         "list the loss log, which records the lines that were lost, skipped, rejected, altered\n"
         "or stalled. The exit code is 3 if the list may be incomplete, and otherwise 0");
   f.add("dismiss", dismiss, "hide the loss log's entries of this kind, or \"all\", on every node");
+  f.add("self", only_self,
+        "check only that the node or agent in this container has started and is responding. This\n"
+        "is the image's health check, and it needs no address or token");
   f.add_positional(subjects);
   if (auto code = f.parse(args)) return *code;
   const bool of_agent = !agent.empty();
@@ -97,6 +113,7 @@ int run_status_command(const std::vector<std::string>& args, status_options o) {
   if (subjects.size() > (dismisses ? 1U : 0U)) {
     return say("status", "unexpected argument \"" + subjects.back() + "\"", exit_usage);
   }
+  if (only_self) return show_own_process(f);
   if (dismisses && of_agent) {
     return f.wrong("dismiss", "only a node can dismiss entries. Use -store instead of -agent");
   }
@@ -121,7 +138,7 @@ int run_status(const std::vector<std::string>& args) {
   return run_status_command(args, {});
 }
 
-// Containers use this as their health check, and restarting a node would not bring back any lines.
+// A failed check may cause a restart, which would not bring back any lost lines.
 int run_health(const std::vector<std::string>& args) {
   return run_status_command(args, {.ignores_losses = true});
 }

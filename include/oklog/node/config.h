@@ -133,6 +133,7 @@ struct config {
   bool store = false;
   env::endpoint api;
   bool api_anywhere = false;           // as ingest_options::fast_anywhere
+  bool api_local = false;              // If true, a container's port is published only on loopback.
   std::vector<std::string> api_hosts;  // names that Host may have; empty: any
   std::string page_url;                // at which people find the page; empty: this node's own
   std::string addr_file;               // where the addresses in use are written; empty: nowhere

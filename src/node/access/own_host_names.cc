@@ -24,9 +24,13 @@ std::string canonical_host_name(std::string_view name) {
 }  // namespace
 
 own_host_names::own_host_names(env::environment env, const config& settings, std::uint16_t port)
-    : env_(env), port_(port), machine_(canonical_host_name(settings.system_name)) {
+    : env_(env),
+      port_(port),
+      published_port_(port),
+      machine_(canonical_host_name(settings.system_name)) {
   const auto url = http::parse_url(settings.page_url);
   if (url && url->host != "localhost") ui_host_ = canonical_host_name(url->host);
+  if (url && ui_host_.empty() && settings.api_local) published_port_ = url->port;
 }
 
 std::optional<own_host_names::name_set> own_host_names::read_if_changed() {
@@ -66,9 +70,16 @@ bool own_host_names::is_foreign(std::string_view host) const {
   if (host.starts_with('[')) return false;
   const std::string_view written = take_until(host, ':');
   // Browsers omit the default port.
-  const bool own_port = host.empty() ? port_ == 80 || port_ == 443 : host == std::to_string(port_);
+  const auto has_port = [host](std::uint16_t port) {
+    return host.empty() ? port == 80 || port == 443 : host == std::to_string(port);
+  };
+  const bool own_port = has_port(port_) || has_port(published_port_);
   if (!own_port || written.find('.') == std::string_view::npos || parse_ip(written)) return false;
   const std::string name = canonical_host_name(written);
+  // Docker resolves CONTAINER.NETWORK, as in oklog.oklog_default. A public top-level domain has no
+  // underscore, and has hyphens only if it is internationalized.
+  const std::string last_part = name.substr(name.rfind('.') + 1);
+  if (last_part.find_first_of("_-") != name.npos && !last_part.starts_with("xn--")) return false;
   constexpr std::array<std::string_view, 4> private_domains{".localhost", ".local", ".internal",
                                                             ".home.arpa"};
   const auto is_in = [&name](std::string_view domain) { return name.ends_with(domain); };

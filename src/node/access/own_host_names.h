@@ -33,6 +33,7 @@ class own_host_names {
 
   env::environment env_;
   std::uint16_t port_;
+  std::uint16_t published_port_;  // With -api.local, this is the port of a -ui.url on localhost.
   std::string machine_;
   std::string ui_host_;
   name_set listed_;

@@ -9,6 +9,7 @@
 #include "oklog/cluster/abilities.h"
 #include "oklog/cluster/node_name.h"
 #include "oklog/document/refusals.h"
+#include "oklog/env/container.h"
 #include "oklog/env/state_file.h"
 
 namespace oklog::node {
@@ -374,10 +375,14 @@ result<> document_keeper::may_reach_machine(const http::request& by, const docum
   const document::edition* const now = document_set().find(of);
   if (now != nullptr && same_but_paused(now->text, text)) return {};
   if (!here) {
+    const std::string alternative =
+        env::in_container()
+            ? "run the command in the node's container, with `docker exec` or `kubectl exec`"
+            : "send the request from the node's own machine (localhost), without a proxy";
     return fail(errc::invalid,
                 "this configuration refers to files or programs on the nodes, so you must use a "
-                "token from an access file (docs/access.md) or send the request from the node's "
-                "own machine (localhost), without a proxy");
+                "token from an access file (docs/access.md) or " +
+                    alternative);
   }
   const auto root =
       std::ranges::find_if(members_.all(), cluster::runs_as_root, &cluster::member::data);

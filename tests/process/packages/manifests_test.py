@@ -62,7 +62,7 @@ def image() -> dict[str, Any]:
     """Returns the container settings from the image configuration."""
     config = json.loads((PARTS / "image.json").read_bytes())
     return {"env": dict(pair.split("=", 1) for pair in config["Env"]),
-            "entrypoint": config["Entrypoint"], "cmd": config["Cmd"], "health": config["Healthcheck"]["Test"][1:],
+            "entrypoint": config["Entrypoint"], "cmd": config["Cmd"],
             "ports": {int(port.split("/")[0]) for port in config["ExposedPorts"]}}
 
 
@@ -221,7 +221,8 @@ class Agreement(unittest.TestCase):
         assert version
         for d in workloads(self.nodes + self.agents):
             self.assertEqual(d["spec"]["template"]["spec"]["containers"][0]["image"], "oklog:" + version.group(1))
-        self.assertEqual(read("compose.yaml")[0]["services"]["oklog"]["image"], "${OKLOG_IMAGE:-oklog:" + version.group(1) + "}")
+        images = {service["image"] for file in PARTS.glob("compose*.yaml") for service in read(file.name)[0]["services"].values()}
+        self.assertEqual(images, {"${OKLOG_IMAGE:-oklog:" + version.group(1) + "}"})
 
     def test_the_termination_grace_period_is_longer_than_the_drain_timeout(self) -> None:
         spec = self.set["spec"]["template"]["spec"]
@@ -267,8 +268,7 @@ class Pods(oklog.Case):
             oklog.until(lambda p=pod: p.probe("readinessProbe") or not p.alive(), "the readiness probe")  # type: ignore[misc]
             self.assertTrue(pod.alive() and pod.probe("livenessProbe"), pod.log())
         oklog.until(lambda: all(self.living(p) == len(pods) for p in pods), "a cluster")
-        healthy = image()["health"]
-        oklog.until(lambda: oklog.run(*healthy[1:], env={"OKLOG_STORE": pods[0].api}).returncode == 0, "the image's health check")
+        oklog.until(lambda: oklog.run("health", "-store", pods[0].api).returncode == 0, "a healthy cluster")
 
         agent = self.agent_sends(pods[0].address_of("fast"))
         try:
@@ -314,8 +314,7 @@ class Image(oklog.Case):
         node.command = lambda: command
         node.start()
         self.assertEqual(sorted(p.name for p in pathlib.Path(self.where).iterdir() if p.is_dir()), ["ingest", "store"])
-        self.assertEqual(subprocess.run([oklog.BIN, *made["health"][1:], "-store", node.api], check=False,
-                                        capture_output=True, env=oklog.environment()).returncode, 0)
+        self.assertEqual(oklog.run("health", "-store", node.api).returncode, 0)
 
 
 if __name__ == "__main__":
