@@ -76,7 +76,8 @@ class Package(unittest.TestCase):
                      "/usr/share/doc/oklog/docs/operating.md", "/usr/share/doc/oklog/copyright",
                      "/usr/share/doc/oklog/oklog-cat.c", "/usr/share/doc/oklog/grafana/datasources/oklog.yaml",
                      "/usr/share/doc/oklog/chart/values.schema.json", "/usr/share/doc/oklog/chart/templates/_parts.tpl",
-                     "/usr/share/doc/oklog/grafana/dashboards/oklog.yaml",
+                     "/usr/share/doc/oklog/grafana/dashboards/oklog.yaml", "/usr/share/doc/oklog/compose.yaml",
+                     "/usr/share/doc/oklog/compose.agent.yaml", "/usr/share/doc/oklog/compose.cluster.yaml",
                      "/usr/share/doc/oklog/grafana/dashboards/oklog/cluster.json"):
             self.assertEqual(self.files[path][0], "-rw-r--r--", path)
         self.assertEqual({owner for _, owner, _ in self.files.values()}, {"root/root"})

@@ -26,7 +26,7 @@ BLOCK = re.compile(r"^```([^\n]*)\n(.*?)^```", re.S | re.M)
 ANY_BLOCK = re.compile(r"^```.*?^```", re.S | re.M)
 CONFIG = re.compile(r"^```yaml\n((?:inputs|ingesters):.*?)^```", re.S | re.M)
 SPAN = re.compile(r"`([^`\n]+)`")
-COMMAND = re.compile(r"(?<![\w./-])oklog(?= [a-z])")
+COMMAND = re.compile(r"(?<![\w./-])oklog(?= [a-z])(?! oklog )")  # In `exec oklog oklog`, the first is a container.
 WORD = re.compile(r"""(?!\d>)(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\|&;<>()])+""")
 NO_FLAG = "--no-such-flag"
 REFUSED = "flag provided but not defined: -no-such-flag"

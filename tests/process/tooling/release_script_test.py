@@ -83,6 +83,8 @@ class ReleaseScript(unittest.TestCase):
         for name, prefix in (("CMakeLists.txt", "oklog VERSION "), ("CHANGELOG.md", "## "),
                              ("scripts/package.d/chart/Chart.yaml", "version: "),
                              ("scripts/package.d/chart/Chart.yaml", "appVersion: "),
+                             ("scripts/package.d/compose.agent.yaml", "oklog:"),
+                             ("scripts/package.d/compose.cluster.yaml", "oklog:"),
                              ("scripts/package.d/compose.yaml", "oklog:"), ("scripts/package.d/changelog", "oklog (")):
             with self.subTest(name=name, prefix=prefix):
                 text = (TOP / name).read_text()
