@@ -35,6 +35,11 @@ constexpr duration long_wait_logged_each = std::chrono::minutes(10);
 constexpr duration contact_check = std::chrono::milliseconds(100);
 constexpr std::uint16_t durable_port_of_ingesters = 7652;
 constexpr std::uint64_t home_file_bytes_max = std::uint64_t{1024} * 1024;
+// How long a new session waits for its cluster to be saved, in case the disk hangs.
+constexpr duration home_saved_within = std::chrono::seconds(5);
+// How long the status shows that the agent has refused a cluster, or has moved to another one.
+constexpr duration refusal_shown_for = std::chrono::seconds(30);
+constexpr duration cluster_change_shown_for = std::chrono::hours(7 * 24);
 constexpr std::size_t learned_max = 256;
 // A welcome that lists fewer nodes than this has not been truncated.
 constexpr std::size_t greeting_names_max = 150;
@@ -70,6 +75,13 @@ agent_sink::settings sink_settings(const forward_config& config) {
 
 bool name_only_tls(const std::vector<env::address>& all) {
   return std::all_of(all.begin(), all.end(), [](const env::address& at) { return at.tls; });
+}
+
+std::vector<ulid> ids_of_ingesters(const session::welcome& host) {
+  std::vector<ulid> ids;
+  ids.reserve(host.ingesters.size());
+  for (const session::peer& p : host.ingesters) ids.push_back(p.id);
+  return ids;
 }
 
 }  // namespace
@@ -138,7 +150,9 @@ env::awaitable<result<>> agent::start() {
   lane_ = std::make_unique<session_lane>(*parts_, prompt, config_.targets, known);
   if (config_.fail_fast) lane_->fail_fast();
   old_lane_ = std::make_unique<session_lane>(*parts_, old, config_.targets, known);
-  balancer_ = std::make_unique<balancer>(*parts_, *lane_, known);
+  balancer_ = std::make_unique<balancer>(*parts_, *lane_, [this] {
+    return learned_before_move_ ? std::vector<ingester_target>() : others();
+  });
   retrier_ = std::make_unique<block_retrier>(
       *parts_, [this] { return everybody(); }, [this] { renew_sessions(); });
   tasks_.spawn(sink_->write_blocks());
@@ -195,6 +209,8 @@ env::awaitable<void> agent::load_home() {
   // A fleet agent changes cluster only through `oklog agents adopt`, not when its flags change.
   if (config_.output.empty() && !config_.fleet.nodes.empty()) named = {"fleet"};
   home_ = std::make_unique<home_cluster>(noted, std::move(named));
+  logged_move_ = home_->moved();
+  learned_before_move_ = logged_move_.has_value();
   for (const auto& [id, at] : home_->ingesters()) learn_ingester({id, at.address, at.tls});
   if (damage.empty()) co_return;
   env_.log.error(
@@ -284,6 +300,7 @@ void agent::begin_lanes() {
   tasks_.spawn(env::every(env_.loop, look_for_changes_each, [this] { return refresh_welcome(); }));
   tasks_.spawn(save_home());
   if (config_.spool.empty()) return;
+  greeter_.before_use([this] { return wait_until_home_is_saved(); });
   tasks_.spawn(
       env::every(env_.loop, look_for_adoption_each, [this] { return look_for_adoption(); }));
 }
@@ -317,28 +334,63 @@ env::awaitable<void> agent::run_lane(session_lane* lane) {
   news_.notify();
 }
 
-// Spooled lines must not go to another cluster that has taken over an ingester's address.
-result<> agent::admit(const session::welcome& host, const ingester_target& target) {
-  if (!home_->admits(host.cluster, host.node)) {
-    if (rejected_.note(format(target.at), env_.clock.boot())) {
-      env_.log.error(
-          "an ingester belongs to another cluster than this agent, so no lines are sent to it. To "
-          "move this agent to that cluster, restart it with a different ingester address",
-          {{"target", format(target.at)}, {"cluster", host.cluster}, {"before", home_->id()}});
-    }
-    foreign_ingester_ = format(target.at);
-    return fail(errc::conflict, "another cluster");
-  }
-  foreign_ingester_.clear();
-  learn(host, target);
-  return {};
+// A fleet agent also gets its inputs from its cluster, so it never moves to a new node by itself.
+bool agent::accepts(const session::welcome& host) const {
+  const std::vector<ulid> listed = ids_of_ingesters(host);
+  return config_.fleet.nodes.empty() ? home_->admits(host.cluster, host.node, listed)
+                                     : home_->recognizes(host.cluster, host.node, listed);
 }
 
+// Spooled lines must not go to another cluster that has taken over an ingester's address.
+result<> agent::admit(const session::welcome& host, const ingester_target& target) {
+  const std::string address = format(target.at);
+  if (accepts(host)) {
+    if (refused_ && refused_->address == address) refused_.reset();
+    learn(host, target);
+    return {};
+  }
+  std::string reason = "the ingester at " + address + " belongs to another cluster";
+  if (host.cluster.empty()) {
+    reason += ", or has not joined one yet";
+  } else if (rejected_.note(address, env_.clock.boot())) {
+    env_.log.error(
+        "an ingester belongs to another cluster than this agent, so no lines are sent to it. " +
+            home_cluster::adoption_advice(config_.spool),
+        {{"target", address}, {"cluster", host.cluster}, {"before", home_->id()}});
+  }
+  refused_ = refused_ingester{address, host.cluster, reason, env_.clock.boot()};
+  return fail(errc::conflict, std::move(reason));
+}
+
+const agent::refused_ingester* agent::recent_refusal() const {
+  return refused_ && env_.clock.boot() - refused_->at < refusal_shown_for ? &*refused_ : nullptr;
+}
+
+// A refusal comes first, because the lane's last error may be about another address.
 std::string agent::connection_error() const {
-  std::string last = lane_->error();
-  if (foreign_ingester_.empty()) return last;
-  return "the ingester at " + foreign_ingester_ + " belongs to another cluster" +
-         (last.empty() ? "" : "; " + last);
+  const std::string& last = lane_->error();
+  const refused_ingester* const refused = lane_->current() ? nullptr : recent_refusal();
+  if (refused == nullptr || refused->reason == last) return last;
+  return refused->reason + (last.empty() ? "" : "; " + last);
+}
+
+// Handles the result of home_cluster::learn().
+void agent::note_home(bool changed) {
+  home_changed_ = home_changed_ || changed;
+  if (std::exchange(logged_move_, home_->moved()) == home_->moved() || !home_->moved()) return;
+  learned_before_move_ = true;
+  env_.log.warn(cluster_change(), {{"cluster", home_->id()}, {"before", home_->former_id()}});
+}
+
+std::string agent::cluster_change() const {
+  const auto name = [](const std::string& id) {
+    return id.empty() ? "a new cluster that has no ID yet" : "cluster " + id;
+  };
+  const std::string& before = home_->former_id();
+  return "the agent changed clusters at " + format_whole_seconds(*home_->moved()) +
+         ", and now sends its lines to " + name(home_->id()) +
+         ". Its earlier lines are in its former cluster" + (before.empty() ? "" : " " + before) +
+         ", which it still accepts";
 }
 
 void agent::log_rejected_address(const std::string& address, std::string_view reason) {
@@ -364,8 +416,8 @@ bool agent::learn_ingester(const session::peer& p) {
   return true;
 }
 
-// Applies the parts of a welcome that can change during a session. The welcome's time is ignored,
-// because an update may have been delayed for a long time.
+// Applies the parts of a welcome that can change during a session. The welcome's time does not set
+// the clock, because an update may have been delayed for a long time.
 void agent::learn_cluster(const session::welcome& host) {
   std::vector<ulid> ids;
   std::map<ulid, home_cluster::ingester> named;
@@ -380,8 +432,10 @@ void agent::learn_cluster(const session::welcome& host) {
     return known.first != host.node && std::find(ids.begin(), ids.end(), known.first) == ids.end();
   };
   if (names_all) std::erase_if(learned_, is_gone);
-  if (home_->admits(host.cluster, host.node)) {
-    home_changed_ = home_->learn(host.cluster, host.node, ids) || home_changed_;
+  if (accepts(host)) {
+    const wall_time now = from_unix_ms(static_cast<std::int64_t>(host.time_ms));
+    note_home(home_->learn(host.cluster, host.node, ids_of_ingesters(host), now));
+    if (!ids.empty()) learned_before_move_ = false;
     // A fleet agent saves its ingesters in the fleet state instead.
     if (config_.fleet.nodes.empty() && home_->set_ingesters(std::move(named))) home_changed_ = true;
   }
@@ -469,16 +523,33 @@ std::vector<ingester_target> agent::everybody() const {
 
 env::awaitable<void> agent::save_home() {
   if (config_.spool.empty()) co_return;
+  std::optional<boot_time> failed;
   while (true) {
-    if (home_changed_) {
+    while (home_changed_ || (failed && env_.clock.boot() - *failed >= rate_each)) {
       home_changed_ = false;
+      saving_home_ = true;
       const std::string text = home_->text();
       const std::string name(home_cluster::file_name);
       const auto write = [&] { return env::write_file(env_.fs, config_.spool, name, text); };
       const auto written = co_await env::offload(env_.loop, write);
-      if (!written) env_.log.warn("cannot save the cluster ID", {{"err", written.error().what}});
+      saving_home_ = false;
+      if (!written && !failed) {
+        env_.log.warn("cannot save the cluster ID", {{"err", written.error().what}});
+      }
+      failed = written ? std::nullopt : std::optional(env_.clock.boot());
+      news_.notify();
     }
     (void)co_await news_.wait_for(rate_each);
+    const auto stopped = co_await env::is_cancelled();
+    if (stopped) co_return;
+  }
+}
+
+// If the agent sent lines first and then crashed, it might refuse that cluster after its restart.
+env::awaitable<void> agent::wait_until_home_is_saved() {
+  const boot_time until = env_.clock.boot() + home_saved_within;
+  while ((home_changed_ || saving_home_) && env_.clock.boot() < until) {
+    (void)co_await news_.wait_for(contact_check);
     const auto stopped = co_await env::is_cancelled();
     if (stopped) co_return;
   }
@@ -753,7 +824,7 @@ env::awaitable<void> agent::begin_fleet() {
   if (config_.fleet.nodes.empty()) co_return;
   fleet_link::surroundings around{config_.spool, *home_, *config_.formats, {}, {}, {}, {}};
   around.heard = [this](bool home_changed) {
-    home_changed_ = home_changed_ || home_changed;
+    note_home(home_changed);
     news_.notify();
   };
   around.describe = [this] { return describe(); };
@@ -864,7 +935,7 @@ env::awaitable<void> agent::adopt(std::string note) {
   home_->forget();
   learned_.clear();
   rejected_.clear();
-  foreign_ingester_.clear();
+  refused_.reset();
   if (fleet_) co_await fleet_->adopt();
   const std::string text = home_->text();
   const std::string name(home_cluster::file_name);
@@ -874,6 +945,7 @@ env::awaitable<void> agent::adopt(std::string note) {
   };
   const auto taken = co_await env::offload(env_.loop, take_note);
   if (!taken) env_.log.error("cannot save the new cluster ID", {{"err", taken.error().what}});
+  home_changed_ = true;  // The write above may have replaced a newer file.
   renew_sessions();
 }
 
@@ -888,7 +960,7 @@ void agent::renew_sessions() {
 
 namespace {
 
-ordered_json session_json(const session_lane& lane, bool old) {
+ordered_json session_json(const session_lane& lane, bool old, const std::string& error) {
   ordered_json out;
   const session_ptr& link = lane.current();
   out["for"] = old ? "old records" : "new records";
@@ -898,7 +970,13 @@ ordered_json session_json(const session_lane& lane, bool old) {
     out["node"] = format(link->talk.host()->node);
     out["unanswered"] = link->unanswered.size();
   }
-  if (!lane.error().empty()) out["error"] = lane.error();
+  if (!error.empty()) out["error"] = error;
+  return out;
+}
+
+ordered_json output_lane_json(const output_lane& lane) {
+  ordered_json out{{"address", lane.shown()}, {"refused", lane.refused()}};
+  if (!lane.answers()) out["error"] = lane.error();
   return out;
 }
 
@@ -940,17 +1018,25 @@ std::string agent::status_json() const {
   out["version"] = OKLOG_VERSION;
   out["agent"] = true;
   out["sessions"] = ordered_json::array();
-  if (lane_ && !output_lane_) out["sessions"].push_back(session_json(*lane_, false));
-  if (output_lane_) {
-    ordered_json& o = out["output"];
-    o["address"] = output_lane_->shown();
-    o["refused"] = output_lane_->refused();
-    if (!output_lane_->answers()) o["error"] = output_lane_->error();
+  if (lane_ && !output_lane_) {
+    out["sessions"].push_back(session_json(*lane_, false, connection_error()));
   }
+  if (output_lane_) out["output"] = output_lane_json(*output_lane_);
   if (old_lane_ && old_lane_->current()) {
-    out["sessions"].push_back(session_json(*old_lane_, true));
+    out["sessions"].push_back(session_json(*old_lane_, true, old_lane_->error()));
   }
   if (home_) out["cluster"] = home_->id();
+  if (home_ && home_->moved() && env_.clock.now() - *home_->moved() < cluster_change_shown_for) {
+    out["cluster_change"] = {{"time", format_whole_seconds(*home_->moved())},
+                             {"before", home_->former_id()},
+                             {"text", cluster_change()}};
+  }
+  if (const refused_ingester* const refused = recent_refusal()) {
+    out["refused_cluster"] = {{"address", refused->address},
+                              {"cluster", refused->cluster},
+                              {"text", refused->reason},
+                              {"remedy", home_cluster::adoption_advice(config_.spool)}};
+  }
   if (fleet_) out["fleet"] = parse_ordered_json(fleet_->status_json());
   const std::string warning = config_warning();
   if (config_.config_warning || !warning.empty()) out["config_warning"] = warning;

@@ -102,7 +102,20 @@ class agent {
     double lines_a_second = 0;
   };
 
+  // An ingester that the agent has refused because it belongs to another cluster.
+  struct refused_ingester {
+    std::string address;
+    std::string cluster;  // Empty if the ingester has no cluster ID yet.
+    std::string reason;
+    boot_time at;
+  };
+
+  const refused_ingester* recent_refusal() const;
   std::string connection_error() const;
+  bool accepts(const session::welcome& host) const;
+  void note_home(bool changed);
+  std::string cluster_change() const;
+  env::awaitable<void> wait_until_home_is_saved();
   result<> admit(const session::welcome& host, const ingester_target& target);
   void learn(const session::welcome& host, const ingester_target& target);
   bool learn_ingester(const session::peer& p);
@@ -182,12 +195,14 @@ class agent {
   bool doubts_clock_ = false;  // True if an update suggests that the clock offset is wrong.
   std::int64_t logged_offset_ms_ = 0;
   rejected_addresses rejected_;
-  // The last ingester found to belong to another cluster. Cleared once our own cluster responds.
-  std::string foreign_ingester_;
+  std::optional<refused_ingester> refused_;
+  std::optional<wall_time> logged_move_;
+  bool learned_before_move_ = false;  // True if `learned_` lists the nodes of a former cluster.
   bool logged_old_ = false;
   std::optional<seldom> wait_warnings_;  // Set while lines have been waiting for too long.
   bool has_run_before_ = false;          // True if the spool named a cluster at startup.
   bool home_changed_ = false;
+  bool saving_home_ = false;
   bool input_failed_ = false;
   bool stopping_ = false;
   bool given_up_ = false;  // True once the agent has stopped looking for an ingester.

@@ -100,8 +100,11 @@ env::awaitable<void> fleet_link::ask() {
     if (stopped) co_return;
     if (home != home_number_) continue;
     duration pause = tell_no_sooner - std::min(tell_no_sooner, env_.clock.boot() - at);
-    if (said && !is_home(*said))
-      said = fail(errc::conflict, "the node belongs to another cluster, or has not joined one yet");
+    if (said && !is_home(*said)) {
+      said = fail(errc::conflict,
+                  "the node belongs to another cluster, or has not joined one yet. " +
+                      home_cluster::adoption_advice(around_.directory));
+    }
     if (said) {
       // Let new inputs open their sources, so that the next report shows an immediate failure.
       if (said->orders) pause = tell_no_sooner;
@@ -117,9 +120,9 @@ env::awaitable<void> fleet_link::ask() {
 bool fleet_link::is_home(const api::agent_report_response& said) {
   const auto id = parse_ulid(said.node);
   const ulid node = id ? *id : ulid{};
+  if (around_.home.recognizes(said.cluster, node)) return true;
   // A node that has just started may not have its cluster ID yet.
-  if (said.cluster.empty() && !around_.home.id().empty()) return around_.home.knows(node);
-  if (around_.home.admits(said.cluster, node)) return true;
+  if (said.cluster.empty()) return false;
   if (rejected_.note(nodes_.url(), env_.clock.boot())) {
     env_.log.error(
         "ignoring a node because it belongs to another cluster than this agent. To move the agent "
@@ -138,7 +141,7 @@ env::awaitable<void> fleet_link::take(api::agent_report_response said) {
   known_ = said.digest;
   fleet_memory& memory = inputs_.memory;
   const auto node = parse_ulid(said.node);
-  const bool home_changed = node && around_.home.learn(said.cluster, *node, {});
+  const bool home_changed = node && around_.home.learn(said.cluster, *node, {}, env_.clock.now());
   // Input versions from one cluster are meaningless in another cluster.
   if (memory.adopts) {
     memory.known = {};

@@ -61,8 +61,8 @@ void ingester_finder::set_learned(std::vector<ingester_target> learned) {
 void ingester_finder::failed(const env::address& target, const error& why, bool may_be_final) {
   if (why.code == errc::cancelled) return;
   failures_.add();
-  if (why.code == errc::conflict) return;
   last_failure_ = why.what;
+  if (why.code == errc::conflict) return;
   const boot_time now = env_.clock.boot();
   silence& last = silent_[format(target)];
   if (now < last.until) return;

@@ -150,6 +150,7 @@ env::awaitable<result<link_ptr>> session_greeter::greet(std::unique_ptr<env::str
     (*link)->stream->close();
     co_return admitted.error();
   }
+  if (before_use_) co_await before_use_();
   (*link)->has_choice = has_choice;
   (*link)->heard = env_.clock.boot();
   co_return link_ptr(std::move(*link));

@@ -233,3 +233,27 @@ TEST_CASE(
   c.write_input(3, "a", reads("/var/log/a.log"));
   CHECK(c.until([&] { return c.lines(2) == 2; }, 30s));
 }
+
+TEST_CASE("K85: a fleet agent sends nothing to a new node at its address until it is adopted",
+          "[node]") {
+  fleet_nodes_of_test c(2);
+  c.config[0].gossip.alone_after = 1s;
+  c.config[1].gossip.peers.clear();
+  c.start_all();
+  c.world.run_for(10s);
+  c.world.net().names().addresses["log"] = {c.host(0).ip()};
+  fleet_agent a(c.world, "web7", {"log"});
+  a.config.targets = {{"log", 7652, env::lookup_kind::system}};
+  a.write("/var/log/a.log", "one\n");
+  a.start();
+  c.write_input(0, "a", reads("/var/log/a.log"));
+  REQUIRE(c.until([&] { return c.lines(0) == 1; }, 10s));
+  c.kill(0);
+  c.world.net().names().addresses["log"] = {c.host(1).ip()};
+  a.write("/var/log/a.log", "two\n");
+  c.world.run_for(30s);
+  CHECK(c.lines(1) == 0);
+  CHECK_THAT(c.seen(1, "web7").value().said.error, Catch::Contains("another cluster"));
+  a.write("/state/adopt", "");
+  CHECK(c.until([&] { return c.lines(1) == 1; }, 30s));
+}

@@ -541,6 +541,26 @@ TEST_CASE_METHOD(with_one_ingester,
   }
 }
 
+TEST_CASE("forward: the agent leaves a silent ingester after 5 seconds, or 60 with -ack replicated",
+          "[node]") {
+  for (const auto& [ack, patience] :
+       {std::pair(session::promise::durable, 5s), std::pair(session::promise::replicated, 60s)}) {
+    sim::world world(1);
+    fake_ingester silent(world, "silent");
+    fake_ingester other(world, "other");
+    silent.answer = [](std::uint64_t, const batch&, bool) { return std::string(); };
+    silent.welcome.ingesters.push_back({other.welcome.node, "other:7652"});
+    agent_lives a(world, "sender", {"silent"});
+    a.config.ack = ack;
+    a.pipe("a\n", false);
+    REQUIRE(world.run_until([&] { return !silent.blocks.empty(); }, 1min));
+    silent.refusal = "ERR 503 frozen\n";
+    world.run_for(patience - 1s);
+    CHECK(other.blocks.empty());
+    CHECK(world.run_until([&] { return !other.blocks.empty(); }, 3s));
+  }
+}
+
 TEST_CASE("forward: the agent logs an announced address that it rejects, but only once", "[node]") {
   sim::world world(1);
   fake_ingester one(world, "one");
@@ -586,4 +606,124 @@ TEST_CASE(
   a.config.targets = {{"theirs", 7652, env::lookup_kind::system}};
   a.tail();
   CHECK(world.run_until([&] { return !theirs.blocks.empty(); }, 1min));
+}
+
+namespace {
+
+// An agent whose only configured address leads to different nodes over time. n0 and n1 form its
+// first cluster, n2 is a new node that n3 can join, and n4 is an unrelated cluster.
+struct changing_address {
+  explicit changing_address(std::uint64_t seed) : c(5, seed) {
+    c.config[2].gossip.peers.clear();
+    c.config[2].gossip.alone_after = 2min;
+    c.config[3].gossip.peers = {{"n2", 7659, env::lookup_kind::system}};
+    c.config[4].gossip.peers.clear();
+    c.config[4].gossip.alone_after = 1s;
+    for (const std::size_t i : {0U, 1U, 4U}) REQUIRE(c.start(i));
+    c.world.run_for(20s);
+    REQUIRE(c.start(2));
+    a.config.spool = "/state";
+    a.config.host = "sender";
+    a.config.api = env::endpoint{"0.0.0.0", 7660};
+  }
+
+  // Points the address at a node and hides the others. Returns true if that node gets a new line.
+  bool delivers_to(std::size_t node) {
+    c.world.net().heal();
+    c.world.net().names().addresses["log"] = {c.host(node).ip()};
+    for (std::size_t i = 0; i < c.config.size(); ++i) {
+      if (i == node) continue;
+      c.world.net().reset("sender", c.host(i).name());
+      c.world.net().block("sender", c.host(i).name());
+    }
+    if (!a.forwarder) a.tail();
+    c.world.run_for(1s);
+    const std::string line = numbered_text(a.lines++);
+    for (int seconds = 0; seconds < 30; ++seconds) {
+      c.world.run_for(1s);
+      if (std::ranges::count(found_at(c, node), line) > 0) return true;
+    }
+    return false;
+  }
+  nlohmann::json status() {
+    const std::string url = "http://" + a.host.ip() + ":7660/-/status";
+    return nlohmann::json::parse(c.world.run(body_at(c.client_env(), url)));
+  }
+
+  whole_nodes c;
+  agent_lives a{c.world, "sender", {"log"}};
+};
+
+}  // namespace
+
+TEST_CASE("K85: an agent never refuses a cluster to which it has delivered lines", "[node]") {
+  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+    INFO("seed " << seed);
+    changing_address t(seed);
+    whole_nodes& c = t.c;
+    prng random(seed);
+    REQUIRE(t.delivers_to(0));
+    REQUIRE(t.delivers_to(2));
+    CHECK(t.a.logged("the agent changed clusters"));
+    if (seed % 2 == 0) t.a.die(random.chance(1, 2));
+
+    // The new node stays alone, founds a cluster with n3, or joins n4.
+    std::vector<std::size_t> accepted{0, 1, 2};
+    if (seed % 3 == 1) REQUIRE(c.start(accepted.emplace_back(3)));
+    if (seed % 3 == 2) {
+      c.stop(2);
+      c.config[2].gossip.peers = {{"n4", 7659, env::lookup_kind::system}};
+      REQUIRE(c.start(2));
+      accepted.push_back(4);
+    }
+    c.world.run_for(seed % 3 == 0 ? 130s : 20s);
+    if (seed == 4) {
+      c.kill(2);
+      std::erase(accepted, 2);
+    }
+
+    for (int step = 0; step < 6; ++step) {
+      const std::size_t node = step == 0 ? accepted.back() : random.below(c.config.size());
+      if (!c.runs(node)) continue;
+      INFO("step " << step << ", n" << node);
+      const bool must_accept = std::ranges::count(accepted, node) > 0;
+      REQUIRE(t.delivers_to(node) == must_accept);
+      const nlohmann::json status = t.status();
+      CHECK(status.contains("cluster_change"));
+      if (!must_accept) CHECK(status.contains("refused_cluster"));
+      if (random.chance(1, 2)) t.a.die(random.chance(1, 2));
+    }
+  }
+}
+
+TEST_CASE("K85: an agent saves a new node's identity before it sends lines there", "[node]") {
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    sim::world world(seed);
+    agent_lives a(world, "sender", {"one"});
+    a.config.spool = "/state";
+    a.lines = 5;
+    a.tail();
+    world.run_for(2s);
+    fake_ingester one(world, "one");
+    REQUIRE(world.run_until([&] { return !one.blocks.empty(); }, 1min));
+    a.die(true);
+    const std::string saved = a.host.stored().contents("/state/cluster").value_or("");
+    CHECK(saved.find(format(one.welcome.node)) != saved.npos);
+  }
+}
+
+TEST_CASE("K85: an agent that refuses a cluster says so, and joins it when it is adopted",
+          "[node]") {
+  changing_address t(1);
+  REQUIRE(t.delivers_to(0));
+  REQUIRE_FALSE(t.delivers_to(4));
+  const nlohmann::json status = t.status();
+  CHECK_THAT(status["sessions"][0].value("error", ""),
+             Catch::StartsWith("the ingester at tcp://log:7652 belongs to another cluster"));
+  CHECK_THAT(status.at("refused_cluster").value("remedy", ""),
+             Catch::Contains("`oklog agents adopt -spool /state`"));
+  t.a.host.disk().plant_file("/state/adopt", "");
+  CHECK(t.delivers_to(4));
+  CHECK(found_at(t.c, 4) == sorted_texts{numbered_text(1), numbered_text(2)});
+  CHECK_FALSE(t.status().contains("refused_cluster"));
 }

@@ -176,6 +176,43 @@ TEST_CASE("home: an agent still accepts a known node after that node's cluster I
   CHECK(elsewhere.admits("B", stranger));
 }
 
+TEST_CASE("K85: an agent accepts the cluster that its new node has founded or joined",
+          "[forward]") {
+  const ulid old_node = ulid::make(1, 1, 1);
+  const ulid new_node = ulid::make(1, 1, 2);
+  const ulid other = ulid::make(1, 1, 3);
+  const std::string older = format(ulid::make(4000, 1, 1));
+  const std::string newer = format(ulid::make(6000, 1, 1));
+  home_cluster home("", {"n1:7651"});
+  home.learn("A", old_node, {});
+  CHECK_FALSE(home.admits(newer, other));
+  CHECK(home.admits("", new_node));
+  CHECK_FALSE(home.recognizes("", new_node));
+  CHECK(home.learn("", new_node, {}, from_unix_ms(5000)));
+  home = home_cluster(home.text(), {"n1:7651"});
+  REQUIRE(home.moved() == from_unix_ms(5000));
+  CHECK(home.former_id() == "A");
+  CHECK(home.admits("A", other));
+  CHECK(home.admits(older, new_node));
+  CHECK(home.admits(older, other, {new_node}));
+  CHECK(home.admits(newer, other));
+  CHECK_FALSE(home.admits(older, other));
+
+  SECTION("the node founds a cluster, which later takes another ID") {
+    home.learn("B", new_node, {});
+    home.learn("C", new_node, {});
+    home = home_cluster(home.text(), {"n1:7651"});
+    for (const char* id : {"A", "B", "C"}) CHECK(home.admits(id, other));
+    CHECK_FALSE(home.admits(newer, other));
+    CHECK(home.moved());
+  }
+  SECTION("the node joins the former cluster, so the agent has not moved after all") {
+    home.learn("A", new_node, {});
+    CHECK_FALSE(home.moved());
+    CHECK_FALSE(home.admits(newer, other));
+  }
+}
+
 TEST_CASE(
     "home: an agent remembers the ingesters that it has discovered until its configured addresses "
     "change",

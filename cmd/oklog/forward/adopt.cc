@@ -75,8 +75,8 @@ int run_agents_adopt(const std::vector<std::string>& args) {
       "agents adopt",
       "Moves this machine's agent to another cluster. The agent joins the next cluster that it\n"
       "connects to. That cluster then controls its inputs and receives its lines, including those\n"
-      "already in the spool. Run this command on the agent's machine, and give the agent the new\n"
-      "cluster's address, either with -fleet or as its ingester.");
+      "already in the spool. Run this command on the agent's machine or in its container. If the\n"
+      "new cluster has another address, give it to the agent with -fleet or as its ingester.");
   f.add("spool", directory, "the agent's -spool directory (default: as for `oklog forward`)");
   if (const auto code = f.parse(args)) return *code;
   if (directory.empty()) directory = usual_spool();

@@ -80,6 +80,20 @@ std::string fleet_text(const ordered_json& fleet) {
   return out + "\n";
 }
 
+// Returns an empty string unless the agent has recently refused an ingester of another cluster.
+std::string refusal_text(const ordered_json& status) {
+  const ordered_json& refused = member_in(status, "refused_cluster");
+  if (!refused.is_object()) return "";
+  return agent_text(refused, "text") + ", so the agent sends no lines to it. " +
+         agent_text(refused, "remedy");
+}
+
+bool is_disconnected(const ordered_json& status) {
+  return std::ranges::any_of(list_in(status, "sessions"), [](const ordered_json& session) {
+    return agent_text(session, "address").empty();
+  });
+}
+
 void add_fleet_attention(const ordered_json& fleet, std::vector<std::string>& all) {
   if (!fleet.is_object()) return;
   if (const std::string why = agent_text(fleet, "error"); !why.empty()) {
@@ -98,12 +112,12 @@ void add_fleet_attention(const ordered_json& fleet, std::vector<std::string>& al
 std::vector<std::string> agent_attention(const ordered_json& status) {
   std::vector<std::string> all;
   const ordered_json& s = member_in(status, "spool");
-  for (const ordered_json& session : list_in(status, "sessions")) {
-    if (agent_text(session, "address").empty()) {
-      all.emplace_back(
-          "no ingester is accepting lines, so the agent is queuing them. Check that a node is "
-          "running and that this machine can reach it");
-    }
+  if (is_disconnected(status)) {
+    const std::string refusal = refusal_text(status);
+    all.push_back(!refusal.empty()
+                      ? refusal
+                      : "no ingester is accepting lines, so the agent is queuing them. Check that "
+                        "a node is running and that this machine can reach it");
   }
   const ordered_json& output = member_in(status, "output");
   if (const std::string error = agent_text(output, "error"); !error.empty()) {
@@ -150,6 +164,10 @@ std::vector<std::string> agent_notes(const ordered_json& status) {
                   agent_text(e, "last").substr(0, up_to_seconds) + "Z). " +
                   agent_text(e, "remedy"));
   }
+  const std::string change = agent_text(member_in(status, "cluster_change"), "text");
+  if (!change.empty()) all.push_back(change);
+  const std::string refusal = refusal_text(status);
+  if (!refusal.empty() && !is_disconnected(status)) all.push_back(refusal);
   for (const ordered_json& source : list_in(status, "inputs")) {
     const std::string note = agent_text(source, "note");
     if (!note.empty()) all.push_back(agent_text(source, "name") + ": " + note);

@@ -56,6 +56,8 @@ class session_greeter final : public ingester_greeter {
                                          ingester_target target, env::endpoint place,
                                          bool has_choice) override;
   bool denies_access(const env::endpoint& place) const override { return denied_.contains(place); }
+  // Sets a task that must finish before a session with an accepted ingester can be used.
+  void before_use(std::function<env::awaitable<void>()> task) { before_use_ = std::move(task); }
   // Opens a session without using the finder. The errors are the same as for greet().
   env::awaitable<result<session_ptr>> open(ingester_target target);
   // Opens a second session with the same ingester.
@@ -82,6 +84,7 @@ class session_greeter final : public ingester_greeter {
   bool has_labels_;
   judge admit_;
   session_link::update_handler hear_update_;
+  std::function<env::awaitable<void>()> before_use_;
   std::set<env::endpoint> denied_;
   // No token is sent over a plain connection until some ingester has replied to a greeting, because
   // ingesters of the original Go version store greetings as lines.
