@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cmd/oklog/flags.h"
+#include "cmd/oklog/forward/agent_flags.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/manual/commands.h"
 #include "cmd/oklog/manual/help.h"
@@ -133,7 +134,7 @@ int unknown_command(const std::string& name) {
 void name_unknown_variables(const verb& v) {
   const std::vector<std::string> set = oklog_variables();
   if (set.empty()) return;
-  std::vector<std::string> known;
+  std::vector<std::string> known{root_spool_variable};
   for (const verb& other : verbs) {
     if (other.run == nullptr) continue;
     for (std::string& name : variables_of(other.run)) known.push_back(std::move(name));

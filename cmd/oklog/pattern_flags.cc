@@ -185,7 +185,9 @@ void declare_disks_only(flags& f, pattern_flags& p) {
 
 void declare(flags& f, pattern_flags& p) {
   declare_question(f, p);
-  f.add("H", p.names, "prefix each line with its host and source, or with its file name");
+  f.add("H", p.names,
+        "prefix each line with its host and source, or with its file name. On a terminal, a Docker "
+        "container's name replaces the source");
   f.add("bare", p.bare,
         "hide the metadata that Loki and OpenTelemetry clients attach to lines (the metadata is "
         "still searched)");

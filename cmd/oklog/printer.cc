@@ -192,18 +192,25 @@ std::size_t end_of_labels(std::string_view text) {
   return text.size();
 }
 
-// Control characters would make two lines of one, in a pipe too.
-std::string origin_of(const std::string& object) {
-  const auto labels = parse_json(object);
+}  // namespace
+
+std::string origin_of(const std::string& labels, bool for_people) {
+  const auto all = parse_json(labels);
+  std::string_view source = source_label;
+  if (for_people && !member_in(all, "pod").is_string()) {
+    // The first two names are used by OpenTelemetry and by Loki's driver for Docker.
+    for (const char* name : {"container.name", "container_name", "container"}) {
+      if (!text_in(all, name).empty()) source = name;
+    }
+  }
   std::string text;
-  for (const std::string_view name : {host_label, source_label}) {
-    const json& value = member_in(labels, name);
+  for (const std::string_view name : {host_label, source}) {
+    const json& value = member_in(all, name);
+    // Control characters would make two lines of one, in a pipe too.
     if (value.is_string()) text += (text.empty() ? "" : " ") + printable(value.get<std::string>());
   }
   return text.empty() ? std::string(nobody_knows) : text;
 }
-
-}  // namespace
 
 std::string_view origin_reader::take(std::string_view& line) {
   const std::size_t end = end_of_labels(line);
@@ -212,7 +219,7 @@ std::string_view origin_reader::take(std::string_view& line) {
   if (object != last_) last_ = object;
   if (known_.size() > known_max) known_.clear();
   const auto [at, fresh] = known_.try_emplace(last_);
-  if (fresh) at->second = origin_of(last_);
+  if (fresh) at->second = origin_of(last_, ::isatty(STDOUT_FILENO) == 1);
   return at->second;
 }
 

@@ -67,6 +67,10 @@ class origin_reader {
   std::string last_;
 };
 
+// Returns the prefix for a line with these labels, which are a JSON object. If the prefix is for
+// people, the name of a container that is not part of a pod replaces the source.
+std::string origin_of(const std::string& labels, bool for_people);
+
 enum class line_prefix { none, ulid, time };
 // Of the flags -ulid, which wins, and -time.
 constexpr line_prefix prefix_of(bool ulid, bool time) {

@@ -2,7 +2,9 @@
 
 #include <unistd.h>
 
+#include <cerrno>
 #include <cstdlib>
+#include <filesystem>
 
 #include "cmd/oklog/machine_name.h"
 #include "oklog/input/topics.h"
@@ -12,6 +14,7 @@ namespace oklog::cmd {
 namespace {
 
 constexpr const char* no_spool = "none";
+constexpr const char* system_spool = "/var/lib/oklog-agent";
 constexpr std::uint64_t spool_bytes_min = std::uint64_t{1024} * 1024;
 
 std::string variable_or(const char* name, const std::string& otherwise) {
@@ -39,12 +42,29 @@ result<node::full_policy> read_policy(const std::string& text) {
   return fail(errc::invalid, "must be block, drop-oldest or drop-newest");
 }
 
+// The image names a directory in its volume. The system's directory still takes precedence if it
+// holds a spool or someone has mounted a volume there.
+std::string spool_of_root() {
+  namespace fs = std::filesystem;
+  const fs::path in_volume = variable_or(root_spool_variable, system_spool);
+  std::error_code ignored;
+  const auto is_used = [&ignored](const fs::path& spool) {
+    return fs::exists(spool / "LOCK", ignored);
+  };
+  if (is_used(system_spool)) return system_spool;
+  if (is_used(in_volume)) return in_volume;
+  // Without its capabilities, root cannot write to a volume that belongs to the image's user.
+  const fs::path written = fs::exists(in_volume, ignored) ? in_volume : in_volume.parent_path();
+  const bool is_writable = ::access(written.c_str(), W_OK) == 0 || errno == ENOENT;
+  return is_writable && !fs::exists(system_spool, ignored) ? in_volume.string() : system_spool;
+}
+
 }  // namespace
 
 std::string usual_spool() {
   std::string given = variable_or("STATE_DIRECTORY", "");
   if (!given.empty()) return given;
-  if (::geteuid() == 0) return "/var/lib/oklog-agent";
+  if (::geteuid() == 0) return spool_of_root();
   const std::string home = variable_or("HOME", "/tmp") + "/.local/state";
   return variable_or("XDG_STATE_HOME", home) + "/oklog-agent";
 }
@@ -114,6 +134,14 @@ std::optional<int> agent_flags::apply(const flags& from, bool runs_on,
   if (runs_on) config.ack = session::promise::durable;
   if (runs_on) config.spool = usual_spool();
   if (const auto code = delivery_.apply(from, config)) return code;
+  const bool in_image = !variable_or(root_spool_variable, "").empty();
+  if (in_image && config.spool == system_spool && ::access(system_spool, F_OK) != 0) {
+    (void)say("forward",
+              "the spool is not in a volume, so a new container would store its lines again. Mount "
+              "a volume at " +
+                  config.spool,
+              exit_done);
+  }
   const auto policy = read_policy(on_full_);
   if (!policy) return from.wrong("on-full", policy.error().what);
   config.on_full = *policy;

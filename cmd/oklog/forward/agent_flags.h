@@ -13,6 +13,9 @@
 
 namespace oklog::cmd {
 
+// The container image sets this variable to the default directory of an agent that runs as root.
+inline constexpr const char* root_spool_variable = "OKLOG_ROOT_SPOOL";
+
 // Returns the agent's default directory. This is the directory set by systemd if there is one, and
 // otherwise depends on whether the user is root.
 std::string usual_spool();

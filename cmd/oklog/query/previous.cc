@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <map>
 
+#include "cmd/oklog/flags.h"
 #include "cmd/oklog/labels/costs.h"
 #include "cmd/oklog/query/log_choice.h"
+#include "input/file/docker_names.h"
 #include "oklog/api/call.h"
 
 namespace oklog::cmd {
@@ -13,6 +15,9 @@ namespace {
 constexpr std::size_t id_digits = 64;  // The length of a container ID.
 constexpr std::size_t starts_asked_max = 200;
 constexpr std::size_t ulid_digits = 26;
+constexpr const char* docker_restarts_note =
+    "--previous cannot see restarts under Docker or Podman, which write all runs of a container to "
+    "the same log. To see the lines before such a restart, use --until TIME instead";
 
 // Returns the ULID of the newest line from `source`, or an empty string if there are no lines.
 env::awaitable<result<std::string>> newest_line(query_session& s, std::string source) {
@@ -52,6 +57,10 @@ env::awaitable<result<>> ask_previous(query_session& s) {
     const std::string container = container_of_log(r.name);
     if (!container.empty()) starts[container].push_back(r.name);
   }
+  // Docker's other log drivers have no recognizable source, so assume them if there are no pods.
+  const bool has_pods = !starts.empty();
+  const bool has_docker = std::ranges::any_of(
+      sources.rows, [](const cost_row& r) { return input::has_container_names(r.name); });
   std::erase_if(starts, [](const auto& of_one) { return of_one.second.size() < 2; });
   std::string wanted;
   std::size_t questions = 0;
@@ -71,9 +80,13 @@ env::awaitable<result<>> ask_previous(query_session& s) {
     std::sort(by_age.begin(), by_age.end());
     wanted += (wanted.empty() ? "" : "|") + literal_regex(by_age[by_age.size() - 2].second);
   }
+  if (has_pods && has_docker) (void)say("logs", docker_restarts_note, exit_done);
+  const bool has_lines = !sources.rows.empty() || sources.unknown.lines > 0;
+  if (has_lines && !has_pods) co_return fail(errc::not_found, docker_restarts_note);
   if (wanted.empty()) {
     co_return fail(errc::not_found,
-                   "no container restarted in this time range. To search further back, use -from");
+                   "no Kubernetes container restarted in this time range. To search further back, "
+                   "use -from");
   }
   s.options.pattern.where.push_back("source~^(" + wanted + ")$");
   co_return result<>{};

@@ -56,12 +56,13 @@ void answer_printer::add(std::string_view text) {
 }
 
 // Replaces the labels of a pod's record with a source of the form NAMESPACE/POD/CONTAINER, which
-// record_printer then prints as the prefix. Other records are returned unchanged.
+// record_printer then prints as the prefix. Other records get the prefix for people.
 std::string answer_printer::with_pod_as_origin(std::string_view record) {
   const std::string_view id = record.substr(0, ulid::text_size + 1);
   std::string_view line = record.substr(id.size());
   (void)origins_.take(line);
-  const json labels = parse_json(record.substr(id.size(), record.size() - id.size() - line.size()));
+  const std::string object(record.substr(id.size(), record.size() - id.size() - line.size()));
+  const json labels = parse_json(object);
   const auto value_of = [&labels](const char* name) {
     for (const std::string& spelling : kubernetes_label_names(name)) {
       std::string value = text_in(labels, spelling.c_str());
@@ -69,12 +70,12 @@ std::string answer_printer::with_pod_as_origin(std::string_view record) {
     }
     return std::string();
   };
-  if (value_of("pod").empty()) return std::string(record);
   std::string origin;
   for (const char* name : {"namespace", "pod", "container"}) {
     const std::string value = value_of(name);
     if (!value.empty()) origin += (origin.empty() ? "" : "/") + value;
   }
+  if (value_of("pod").empty()) origin = origin_of(object, true);
   return std::string(id) + json_text(json{{"source", origin}}) + " " + std::string(line);
 }
 

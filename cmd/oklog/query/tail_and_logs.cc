@@ -160,12 +160,13 @@ int run_logs(const std::vector<std::string>& typed) {
   f.also("prefix", "H");
   declare(f, choice);
   f.add("boot", this_boot, "show only journal entries from this machine's current boot");
-  f.add(
-      "previous", o.previous,
-      "show only the lines that containers wrote before their last restart within the time range");
+  f.add("previous", o.previous,
+        "show only the lines that Kubernetes containers wrote before their last restart within the "
+        "time range. This cannot see Docker's restarts");
   f.add("pod-prefix", o.pod_prefix,
-        "print the namespace, pod and container before each line. --prefix does the same on a "
-        "terminal, but prints the host and source in a pipe");
+        "print the namespace, pod and container before each line, or the host and the Docker "
+        "container. --prefix does the same on a terminal, but prints the host and source in a "
+        "pipe");
   declare(f, o);
   std::vector<std::string> args = typed;
   const bool every = take_all_lines(args);

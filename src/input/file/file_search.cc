@@ -3,10 +3,12 @@
 #include <fnmatch.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <map>
 #include <set>
 
 #include "grep/rotated_name.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 #include "oklog/env/log_file.h"
 #include "oklog/env/open_real.h"
@@ -179,6 +181,16 @@ class walk {
     }
   }
 
+  void skip_unreadable(const std::string& path, const error& failure) {
+    const bool is_docker = path.find("/docker/containers") != path.npos ||
+                           (!parts_.empty() && parts_.back().ends_with("-json.log"));
+    const bool needs_root = is_docker && system_error_of(failure) == EACCES;
+    const char* const advice =
+        ". Only root can read Docker's logs, so run the agent as root (in a container, with "
+        "--user root)";
+    skip(path, failure.what + (needs_root ? advice : ""), true);
+  }
+
   // Returns true if another pattern has found this file, or has looked into this directory.
   bool is_covered(const std::string& path) const {
     const auto below = files_.lower_bound(path + "/");
@@ -188,7 +200,7 @@ class walk {
 
   // Reports a path that cannot be examined. `is_link` is false if it may simply not exist.
   void skip_unreachable(const std::string& path, const error& why, bool is_link) {
-    if (why.code != errc::not_found && why.code != errc::invalid) return skip(path, why.what, true);
+    if (why.code != errc::not_found && why.code != errc::invalid) return skip_unreadable(path, why);
     if (is_link) skip(path, "the path is a broken symbolic link (" + why.what + ")");
   }
 
@@ -245,7 +257,7 @@ class walk {
       return at->second;
     }
     directories_.erase(path);
-    if (entries.error().code != errc::not_found) skip(path, entries.error().what, true);
+    if (entries.error().code != errc::not_found) skip_unreadable(path, entries.error());
     return at->second;
   }
 

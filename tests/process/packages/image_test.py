@@ -110,7 +110,7 @@ class Image(oklog.Case):
 
     def test_the_image_runs_a_node_by_default_and_keeps_lines_in_the_volume(self) -> None:
         node = self.container()
-        self.assertEqual(node.shell("id -un; ls"), b"oklog\ningest\nstore\n")
+        self.assertEqual(node.shell("id -un; ls"), b"oklog\nagent\ningest\nstore\n")
         node.shell("printf 'tea\\ncoffee\\n' | oklog forward localhost")
         self.assertEqual(node.stop(), 0)
         os.remove(node.log_path)
