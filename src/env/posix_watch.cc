@@ -111,6 +111,7 @@ class posix_watch final : public dir_watch {
 
   dir_changes take() override {
     dir_changes out;
+    written_.clear();
     alignas(inotify_event) std::array<char, std::size_t{16} * 1024> buffer;
     while (fd_ >= 0) {
       const auto n = uninterrupted([&] { return ::read(fd_, buffer.data(), buffer.size()); });
@@ -143,7 +144,7 @@ class posix_watch final : public dir_watch {
       const std::string name(padded.substr(0, padded.find('\0')));
       for (const std::string& directory : at->second) {
         dir_changes::entry entry{directory, name};
-        if ((event.mask & (IN_CREATE | IN_MOVED_TO)) != 0) out.created.push_back(entry);
+        add_event(event, entry, out);
         // Skip repeated entries, because a busy file generates thousands of events.
         if (out.entries.empty() || out.entries.back() != entry) {
           out.entries.push_back(std::move(entry));
@@ -153,12 +154,32 @@ class posix_watch final : public dir_watch {
     }
   }
 
+  void add_event(const inotify_event& event, const dir_changes::entry& at, dir_changes& out) {
+    using kind = dir_changes::event::kind;
+    if ((event.mask & IN_MOVED_FROM) != 0) {
+      rename_cookie_ = event.cookie;
+      renamed_from_ = at;
+    } else if ((event.mask & (IN_CREATE | IN_MOVED_TO)) != 0) {
+      const bool renamed = (event.mask & IN_MOVED_TO) != 0;
+      const bool paired = renamed && event.cookie == rename_cookie_;
+      out.events.push_back({renamed ? kind::renamed : kind::created, at,
+                            paired ? renamed_from_ : dir_changes::entry(),
+                            (event.mask & IN_ISDIR) != 0});
+      written_.erase(at);
+    } else if ((event.mask & IN_MODIFY) != 0 && written_.insert(at).second) {
+      out.events.push_back({kind::written, at});
+    }
+  }
+
   scheduler& loop_;
   asio::posix::stream_descriptor readiness_;  // Owns `fd_`.
   int fd_ = -1;
   std::mutex lock_;
   // The watched directories, keyed by watch descriptor.
   std::map<int, std::set<std::string>> names_;
+  std::set<dir_changes::entry> written_;  // The files whose writes take() has already listed.
+  std::uint32_t rename_cookie_ = 0;       // Links the two events of the latest rename.
+  dir_changes::entry renamed_from_;
 };
 
 }  // namespace

@@ -1,24 +1,27 @@
 // Samples the combinations of log formats, rotated names, ways to rotate, agent options and agent
-// outages, and checks that each line is read once and in order. Set OKLOG_SEED and OKLOG_SEEDS to
-// choose the samples, and OKLOG_TRACE to print their steps.
+// outages, and checks that each line is read once and in order. Other samples delete logs, and
+// check that each line is read or its loss is reported. Set OKLOG_SEED and OKLOG_SEEDS to choose
+// the samples, and OKLOG_TRACE to print their steps.
 #include <algorithm>
 #include <array>
 #include <catch2/catch.hpp>
 #include <cstdlib>
 #include <map>
 
-#include "input/memory_sink.h"
+#include "input/full_sink.h"
 #include "input/packed.h"
 #include "input/told_disk.h"
 #include "oklog/base/json.h"
 #include "oklog/base/text.h"
 #include "oklog/input/files.h"
+#include "oklog/loss/log.h"
 #include "testing/sim/world.h"
 
 namespace oklog::input {
 namespace {
 
 using namespace std::chrono_literals;
+using change_kind = env::dir_changes::event::kind;
 
 const std::string rotating_log = "/var/log/shop/app.log";
 
@@ -33,10 +36,10 @@ class rotation_machine {
   ~rotation_machine() { stop(); }
 
   void start(const file_rule& rule) {
-    input_ = std::make_unique<file_input>(notifies_ ? told_.env() : host_.env(),
-                                          std::vector<file_rule>{rule});
+    input_ = std::make_unique<file_input>(
+        losses_.environment(notifies_ ? told_.env() : host_.env()), std::vector<file_rule>{rule});
     tasks_ = std::make_unique<env::task_group>(host_.env().loop);
-    tasks_->spawn(run(input_.get(), &kept_));
+    tasks_->spawn(run(input_.get(), &spool_));
   }
   void stop() {
     if (!tasks_) return;
@@ -48,30 +51,49 @@ class rotation_machine {
   void pass(duration d) { world_.run_for(d); }
   wall_time now() { return host_.env().clock.now(); }
   sim::disk& disk() { return host_.disk(); }
-  memory_sink& kept() { return kept_; }
+  memory_sink& kept() { return spool_.kept(); }
+  void set_full(bool full) { spool_.full = full; }
+  void overflow() { told_.overflow(); }
+  std::vector<loss::entry> losses() { return losses_.entries(); }
   file_input& input() { return *input_; }
 
   // If `modified` is set, the file gets that modification time.
   void write(const std::string& path, std::string_view text,
              std::optional<wall_time> modified = {}) {
     preserved_ = modified;
-    REQUIRE(disk().make_dirs(path.substr(0, path.rfind('/'))));
+    make_parent(path);
     auto f = disk().open_append(path);
+    if (!f) told_.announce(change_kind::created, path);
     if (!f) f = disk().create(path);
     REQUIRE(f);
     REQUIRE((*f)->append(text));
+    if (!text.empty()) told_.announce(change_kind::written, path);
     preserved_.reset();
   }
   void rename(const std::string& from, const std::string& to) {
-    REQUIRE(disk().make_dirs(to.substr(0, to.rfind('/'))));
+    make_parent(to);
     REQUIRE(disk().rename(from, to));
+    told_.announce(change_kind::renamed, to, from);
+  }
+  // The simulated disk cannot delete a directory, so the emptied directory is moved out of sight.
+  void remove_tree(const std::string& path) {
+    const auto entries = disk().list(path);
+    REQUIRE(entries);
+    for (const env::dir_entry& e : *entries) {
+      const std::string inner = path + "/" + e.name;
+      e.kind == env::file_kind::directory ? remove_tree(inner) : remove(inner);
+    }
+    REQUIRE(disk().rename(path, "/removed" + std::to_string(++removed_)));
   }
   // Syncs the directory, so that the next new file can reuse the inode.
   void remove(const std::string& path) {
     REQUIRE(disk().remove(path));
     REQUIRE(disk().sync_dir(path.substr(0, path.rfind('/'))));
   }
-  void truncate(const std::string& path) { REQUIRE((*disk().open_append(path))->truncate(0)); }
+  void truncate(const std::string& path) {
+    REQUIRE((*disk().open_append(path))->truncate(0));
+    told_.announce(change_kind::written, path);
+  }
 
   // Returns the paths that the status reports as skipped.
   std::vector<std::string> skipped() {
@@ -83,17 +105,33 @@ class rotation_machine {
   }
 
  private:
-  static env::awaitable<void> run(file_input* in, memory_sink* to) { (void)co_await in->run(*to); }
+  static env::awaitable<void> run(file_input* in, sink* to) { (void)co_await in->run(*to); }
+
+  void make_parent(const std::string& path) {
+    const std::string parent = path.substr(0, path.rfind('/'));
+    if (parent.empty() || disk().facts_of(parent)) return;
+    make_parent(parent);
+    REQUIRE(disk().make_dirs(parent));
+    told_.announce(change_kind::created, parent, "", true);
+  }
 
   sim::world world_;
   sim::host& host_;
   told_disk told_;
   bool notifies_;
   std::optional<wall_time> preserved_;
-  memory_sink kept_;
+  int removed_ = 0;
+  metrics_registry metrics_;
+  loss::log losses_{host_.env(), metrics_};
+  full_sink spool_{host_.env().loop};
   std::unique_ptr<file_input> input_;
   std::unique_ptr<env::task_group> tasks_;
 };
+
+// Returns true if the entry states that lines are missing, and not only that they may be.
+bool claims_loss(const loss::entry& e) {
+  return e.code == "file_deleted" || e.code == "file_missed";
+}
 
 class rotation_sample {
  public:
@@ -266,6 +304,10 @@ class rotation_sample {
     INFO(misplaced);
     CHECK(misplaced.empty());
     CHECK(machine_.skipped().empty());
+    for (const loss::entry& e : machine_.losses()) {
+      INFO(loss::sentence_of(e));
+      CHECK(!claims_loss(e));
+    }
     CHECK(from_unix_ms(static_cast<std::int64_t>(machine_.input().read_until_ms())) + 30s >
           machine_.now());
   }
@@ -290,6 +332,178 @@ class rotation_sample {
   int lines_ = 0;
   int rotations_ = 0;
 };
+
+// Lets logs come, rotate and go while the agent runs, is blocked by a full spool, or is frozen.
+class churn_sample {
+ public:
+  explicit churn_sample(std::uint64_t seed) : random_(seed), machine_(seed) {}
+
+  void run() {
+    for (const char* path : {"/docker/other", "/var/log/pods/other", "/jobs/other", "/flat/other"}) {
+      machine_.write(path, "");
+    }
+    machine_.start(rule_);
+    machine_.pass(2s);
+    for (int round = 0; round < 3; ++round) {
+      constexpr std::array<std::string_view, 7> states{
+          "running", "full", "full", "frozen", "frozen", "overflowed", "full and restarted"};
+      run_round(states[random_.below(states.size())]);
+    }
+    machine_.pass(90s);
+    check();
+  }
+
+ private:
+  struct log {
+    std::string path;
+    std::string directory;  // It is removed together with the log, unless it is empty.
+    std::string format;
+    bool removed = false;
+    bool at_risk = false;  // True if the agent did not always have a chance to read it.
+    std::vector<std::string> lines = {};
+  };
+
+  void note(const std::string& step) {
+    history_ += step + "\n";
+    if (std::getenv("OKLOG_TRACE") != nullptr) std::fprintf(stderr, "%s\n", step.c_str());
+  }
+
+  void run_round(std::string_view state) {
+    note("the agent is " + std::string(state));
+    // No time passes for a frozen agent, so it learns of all changes at once.
+    frozen_ = state == "frozen" || state == "overflowed";
+    risky_ = frozen_ || state == "full and restarted";
+    machine_.set_full(state.starts_with("full"));
+    machine_.write("/flat/busy.log", "blocks the reader\n");
+    machine_.pass(1s);
+    for (std::uint64_t steps = 2 + random_.below(10); steps > 0; --steps) {
+      log* const chosen = logs_.empty() ? nullptr : &logs_[random_.below(logs_.size())];
+      const bool is_new = chosen == nullptr || chosen->removed || random_.chance(1, 5);
+      if (is_new && logs_.size() == 12) continue;
+      change(is_new ? create() : *chosen);
+    }
+    if (state == "overflowed") machine_.overflow();
+    if (state == "full and restarted") {
+      machine_.pass(15s);
+      machine_.stop();
+      machine_.start(rule_);
+    }
+    if (state == "full" && random_.chance(1, 3)) machine_.pass(12min);
+    machine_.set_full(false);
+    machine_.pass(30s);
+  }
+
+  log& create() {
+    const std::string name = "job" + std::string(1, static_cast<char>('a' + logs_.size()));
+    const std::string id = std::string(62, 'a') + std::to_string(10 + logs_.size());
+    const std::string pod = "/var/log/pods/shop_" + name + "_0123";
+    const std::array<log, 4> kinds{
+        log{"/docker/" + id + "/" + id + "-json.log", "/docker/" + id, "docker"},
+        log{pod + "/main/0.log", pod, "cri"},
+        log{"/jobs/" + name + "/out.log", "/jobs/" + name, "plain"},
+        log{"/flat/" + name + ".log", "", "plain"}};
+    log& l = logs_.emplace_back(kinds[random_.below(kinds.size())]);
+    note("create " + l.path);
+    if (l.format == "docker") {
+      machine_.write(l.directory + "/config.v2.json", R"({"Name":"/)" + name + R"("})");
+    }
+    machine_.write(l.path, "");
+    pause();
+    return l;
+  }
+
+  void change(log& l) {
+    l.at_risk = l.at_risk || risky_;
+    write(l);
+    for (std::uint64_t n = random_.chance(1, 2) ? random_.below(6) : 0; n > 0; --n) {
+      note("rotate " + l.path);
+      if (machine_.disk().facts_of(l.path + ".2")) machine_.remove(l.path + ".2");
+      if (machine_.disk().facts_of(l.path + ".1")) machine_.rename(l.path + ".1", l.path + ".2");
+      machine_.rename(l.path, l.path + ".1");
+      machine_.write(l.path, "");
+      if (random_.chance(1, 2)) pause();
+      write(l);
+    }
+    if (!random_.chance(1, 3)) return;
+    note("remove " + l.path);
+    l.removed = true;
+    if (!l.directory.empty()) return machine_.remove_tree(l.directory);
+    for (const char* ending : {"", ".1", ".2"}) {
+      if (machine_.disk().facts_of(l.path + ending)) machine_.remove(l.path + ending);
+    }
+  }
+
+  void write(log& l) {
+    const std::string time = format_rfc3339(machine_.now());
+    std::string line = l.lines.emplace_back("order " + std::to_string(++lines_));
+    note("write " + line + " to " + l.path);
+    if (l.format == "cri") line.insert(0, time + " stdout F ");
+    if (l.format == "docker") {
+      line = json_text(ordered_json{{"log", line + "\n"}, {"stream", "stdout"}, {"time", time}});
+    }
+    machine_.write(l.path, line + "\n");
+    pause();
+  }
+
+  void pause() {
+    if (!frozen_) machine_.pass(1s + random_.below(random_.chance(1, 5) ? 12'000 : 500) * 1ms);
+  }
+
+  void check() {
+    INFO(history_);
+    std::map<std::string, int> times;
+    for (const kept_record& r : machine_.kept().records()) {
+      ++times[r.text];
+      const label_set& labels = *machine_.kept().origin_of(r.stream).labels;
+      const auto l = std::ranges::find(logs_, *labels.find(source_label), &log::path);
+      if (l == logs_.end() || l->format != "docker" || l->at_risk) continue;
+      CHECK(labels.find("container")->starts_with("job"));
+    }
+    const std::vector<loss::entry> losses = machine_.losses();
+    for (const log& l : logs_) {
+      std::string lost;
+      for (const std::string& line : l.lines) {
+        INFO(line);
+        CHECK(times[line] <= 1);
+        if (times[line] == 0) lost += line + ", ";
+      }
+      INFO(l.path << " has lost: " << lost);
+      bool reported = false;
+      for (const loss::entry& e : losses) {
+        INFO(loss::sentence_of(e));
+        const bool names_log = e.subject == l.path || e.subject == l.directory;
+        const bool is_overflow = e.subject.find('*') != std::string::npos;
+        reported = reported || names_log || is_overflow;
+        if (names_log) CHECK(l.at_risk);
+        if (names_log && claims_loss(e)) CHECK(!lost.empty());
+      }
+      if (!lost.empty()) CHECK((l.at_risk && reported));
+    }
+  }
+
+  prng random_;
+  rotation_machine machine_;
+  file_rule rule_{
+      {"/docker/*/*-json.log", "/var/log/pods/*/*/*.log", "/jobs/**/*.log", "/flat/*.log"}};
+  std::vector<log> logs_;
+  std::string history_;
+  bool frozen_ = false;
+  bool risky_ = false;
+  int lines_ = 0;
+};
+
+template <class Sample>
+void run_samples(std::uint64_t count) {
+  const auto setting = [](const char* variable, std::uint64_t otherwise) {
+    const char* text = std::getenv(variable);
+    return text != nullptr ? parse_number<std::uint64_t>(text).value_or(otherwise) : otherwise;
+  };
+  const std::uint64_t first = setting("OKLOG_SEED", 1);
+  for (std::uint64_t seed = first; seed < first + setting("OKLOG_SEEDS", count); ++seed) {
+    INFO("seed " << seed);
+    Sample(seed).run();
+  }
+}
 
 using order_lines = std::vector<std::string>;
 
@@ -320,15 +534,89 @@ void read_first_orders(rotation_machine& m, const file_rule& rule) {
 }  // namespace
 
 TEST_CASE("K4: every common way to rotate a log keeps each line once and in order", "[input]") {
-  const auto setting = [](const char* variable, std::uint64_t otherwise) {
-    const char* text = std::getenv(variable);
-    return text != nullptr ? parse_number<std::uint64_t>(text).value_or(otherwise) : otherwise;
-  };
-  const std::uint64_t first = setting("OKLOG_SEED", 1);
-  for (std::uint64_t seed = first; seed < first + setting("OKLOG_SEEDS", 120); ++seed) {
-    INFO("seed " << seed);
-    rotation_sample(seed).run();
+  run_samples<rotation_sample>(120);
+}
+
+TEST_CASE("rotation: logs that come and go are read, or else their loss is reported", "[input]") {
+  run_samples<churn_sample>(60);
+}
+
+TEST_CASE("rotation: a file that is renamed or compressed while the spool is full is read once",
+          "[input]") {
+  const bool found_empty = GENERATE(false, true);
+  const bool compresses = GENERATE(false, true);
+  CAPTURE(found_empty, compresses);
+  rotation_machine m;
+  m.set_full(true);
+  m.write("/var/log/shop/busy.log", "blocks the reader\n");
+  m.start({{"/var/log/shop/*.log"}});
+  m.pass(1s);
+  m.write("/var/log/shop/busy.log", "blocks the other reader\n");
+  m.write("/var/log/shop/other.log", "blocks the other reader\n");
+  m.pass(1s);
+  m.write(rotating_log, found_empty ? "" : orders(1, 1));
+  m.pass(1s);
+  m.write(rotating_log, orders(found_empty ? 1 : 2, 3));
+  if (compresses) {
+    m.write(rotating_log + ".1.gz", packed(orders(1, 3)));
+    m.remove(rotating_log);
+  } else {
+    m.rename(rotating_log, "/var/log/shop/done.log");
   }
+  m.pass(30s);
+  m.set_full(false);
+  m.pass(90s);
+  CHECK(text_read(m) + text_read(m, "/var/log/shop/done.log") == orders(1, 3));
+  CHECK(std::ranges::none_of(m.losses(), claims_loss));
+}
+
+TEST_CASE("rotation: a large deleted file is closed and reported while the spool stays full",
+          "[input]") {
+  rotation_machine m;
+  m.write("/var/log/shop/busy.log", "");
+  m.start({{"/var/log/shop/*.log"}});
+  m.pass(1s);
+  m.set_full(true);
+  m.write("/var/log/shop/busy.log", "blocks the reader\n");
+  m.pass(1s);
+  m.write(rotating_log, orders(1, 3));
+  m.write("/var/log/shop/large.log", "first\n");
+  m.pass(1s);
+  REQUIRE((*m.disk().open_append("/var/log/shop/large.log"))->truncate(270'000'000));
+  for (const char* name : {"large", "app"}) m.remove("/var/log/shop/" + std::string(name) + ".log");
+  m.pass(2min);
+  REQUIRE(m.losses().size() == 1);
+  CHECK_THAT(loss::sentence_of(m.losses()[0]),
+             Catch::Contains("large.log") && Catch::Contains("at least 270000000 bytes"));
+  m.set_full(false);
+  m.pass(30s);
+  CHECK(text_read(m) == orders(1, 3));
+}
+
+TEST_CASE("rotation: short-lived paths that cannot hold unread lines are not reported", "[input]") {
+  rotation_machine m;
+  m.write(rotating_log, orders(1, 3));
+  m.start({{"/var/log/shop/*.log"}});
+  m.pass(20s);
+  SECTION("an empty file") {
+    m.write("/var/log/shop/lock.log", "");
+    m.remove("/var/log/shop/lock.log");
+  }
+  SECTION("a file that is renamed to another matching name") {
+    m.write("/var/log/shop/new.log", orders(4, 5));
+    m.rename("/var/log/shop/new.log", "/var/log/shop/done.log");
+  }
+  SECTION("a directory that the pattern does not enter") {
+    m.write("/var/log/shop/tmp/a.log", orders(4, 5));
+    m.remove_tree("/var/log/shop/tmp");
+  }
+  SECTION("a log that is deleted and begun again") {
+    m.remove(rotating_log);
+    m.write(rotating_log, orders(4, 5));
+  }
+  SECTION("a log that is truncated") { m.truncate(rotating_log); }
+  m.pass(1min);
+  CHECK(m.losses().empty());
 }
 
 TEST_CASE("rotation: a file with a similar name is not sent while the log has not rotated",

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <catch2/catch.hpp>
 
-#include "input/memory_sink.h"
+#include "input/full_sink.h"
 #include "input/told_disk.h"
 #include "oklog/env/task_group.h"
 #include "oklog/input/files.h"
@@ -13,36 +13,6 @@ namespace {
 
 using namespace std::chrono_literals;
 using strings = std::vector<std::string>;
-
-// A sink that can be temporarily full, like a spool during an outage.
-class full_sink final : public sink {
- public:
-  explicit full_sink(env::scheduler& loop) : loop_(loop) {}
-  const std::map<std::string, std::string, std::less<>>& states() const override {
-    return kept_.states();
-  }
-  void forget(std::string_view source) override { kept_.forget(source); }
-  stream_number open(const origin& of) override { return kept_.open(of); }
-  void close(stream_number stream) override { kept_.close(stream); }
-  env::awaitable<result<mark>> add(stream_number to, std::span<const piece> pieces,
-                                   position after) override {
-    while (full && !pieces.empty()) {
-      co_await loop_.sleep(100ms);
-      const bool stopped = co_await env::is_cancelled();
-      if (stopped) co_return fail(errc::cancelled, "stopped");
-    }
-    co_return co_await kept_.add(to, pieces, std::move(after));
-  }
-  mark safe() const override { return kept_.safe(); }
-  env::awaitable<result<>> until_safe(mark wanted) override { return kept_.until_safe(wanted); }
-
-  memory_sink& kept() { return kept_; }
-  bool full = false;
-
- private:
-  env::scheduler& loop_;
-  memory_sink kept_;
-};
 
 // A simulated machine whose kernel sends change notifications.
 class told_machine {
@@ -185,15 +155,20 @@ TEST_CASE("files: a file that moves to another directory is read once", "[input]
   CHECK(all == strings{"1", "2", "3", "4"});
 }
 
-TEST_CASE("files: a file that is deleted while the agent's buffer is full is reported as missing",
+TEST_CASE("files: a file that is deleted before the agent can open it is reported as missing",
           "[input]") {
-  told_machine m({{{"/var/log/app.log*"}}});
+  told_machine m({{{"/var/log/app.log*", "/var/log/busy/*"}}});
   m.start();
   m.write("/var/log/app.log", "0\n");
   m.pass(1s);
   m.set_full(true);
+  m.write("/var/log/app.log", "1\n");
+  m.pass(2s);
+  // These waiting files use up the agent's descriptors.
+  for (int i = 0; i < 600; ++i) m.write("/var/log/busy/" + std::to_string(i) + "x", "");
+  m.pass(2s);
   for (int i = 1; i <= 6; ++i) {
-    m.write("/var/log/app.log", std::to_string(i) + "\n");
+    if (i > 1) m.write("/var/log/app.log", std::to_string(i) + "\n");
     m.pass(2s);
     for (int n = i; n > 1; --n) {
       REQUIRE(m.disk().rename("/var/log/app.log." + std::to_string(n - 1),

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "oklog/env/watch.h"
 #include "testing/sim/world.h"
@@ -28,6 +29,21 @@ class told_disk final : public env::filesystem {
       written_.erase(path);
     }
   }
+  // Snapshots cannot show the order of changes, so a test that needs events must announce them.
+  void announce(env::dir_changes::event::kind is, const std::string& path,
+                const std::string& from = "", bool is_directory = false) {
+    const auto entry_for = [this](const std::string& name) {
+      const std::string directory = name.substr(0, name.rfind('/'));
+      if (!watched_.contains(directory)) return env::dir_changes::entry();
+      return env::dir_changes::entry{directory, name.substr(directory.size() + 1)};
+    };
+    const env::dir_changes::entry at = entry_for(path);
+    if (at.directory.empty()) return;
+    announced_.events.push_back({is, at, entry_for(from), is_directory});
+    announced_.entries.push_back(at);
+  }
+  // Drops the events that were announced and not yet taken, like a queue that overflows.
+  void overflow() { announced_ = {.entries = {}, .events = {}, .missed = true}; }
 
   result<std::unique_ptr<env::file>> open_read(const std::string& path) override {
     return disk().open_read(path);
@@ -67,17 +83,24 @@ class told_disk final : public env::filesystem {
   // Detects changes by comparing successive snapshots of the watched directories.
   class watch final : public env::dir_watch {
    public:
-    watch(told_disk& of, env::scheduler& loop) : of_(of), loop_(loop) {}
+    watch(told_disk& of, env::scheduler& loop) : of_(of), loop_(loop) {
+      of_.watched_.clear();
+      of_.announced_ = {};
+    }
     bool add(const std::string& directory) override {
       if (!of_.host_.disk().facts_of(directory)) return false;
       seen_.try_emplace(directory, of_.look_at(directory));
+      of_.watched_.insert(directory);
       return true;
     }
-    void remove(const std::string& directory) override { seen_.erase(directory); }
+    void remove(const std::string& directory) override {
+      seen_.erase(directory);
+      of_.watched_.erase(directory);
+    }
     bool may_be_written(const std::string& path) override { return of_.written_.contains(path); }
     env::awaitable<void> wait(duration limit) override { return loop_.sleep(limit); }
     env::dir_changes take() override {
-      env::dir_changes out;
+      env::dir_changes out = std::exchange(of_.announced_, {});
       for (auto at = seen_.begin(); at != seen_.end();) {
         const std::string& directory = at->first;
         seen_files now = of_.look_at(directory);
@@ -93,6 +116,7 @@ class told_disk final : public env::filesystem {
         at->second = std::move(now);
         const bool gone = !of_.host_.disk().facts_of(directory);
         if (gone) out.entries.push_back({directory, ""});
+        if (gone) of_.watched_.erase(directory);
         at = gone ? seen_.erase(at) : std::next(at);
       }
       return out;
@@ -121,6 +145,8 @@ class told_disk final : public env::filesystem {
 
   sim::host& host_;
   std::set<std::string> written_;
+  std::set<std::string> watched_;
+  env::dir_changes announced_;
   std::uint64_t asked_ = 0;
 };
 

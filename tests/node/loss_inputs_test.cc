@@ -1,4 +1,5 @@
 // Provokes the losses of an agent's inputs, each of which runs on a simulated machine.
+#include <algorithm>
 #include <catch2/catch.hpp>
 #include <memory>
 #include <string>
@@ -10,6 +11,7 @@
 #include "input/kafka/kafka_input.h"
 #include "input/memory_sink.h"
 #include "input/packed.h"
+#include "input/told_disk.h"
 #include "node/loss_scenarios.h"
 #include "oklog/api/loss_notices.h"
 #include "oklog/env/task_group.h"
@@ -47,7 +49,7 @@ class spool_sink final : public sink {
   void close(stream_number) override {}
   env::awaitable<result<mark>> add(stream_number to, std::span<const piece> pieces,
                                    position after) override {
-    while (full) co_await env_.loop.sleep(1s);
+    while (full && !pieces.empty()) co_await env_.loop.sleep(1s);
     co_return co_await kept.add(to, pieces, std::move(after));
   }
   mark safe() const override { return kept.safe(); }
@@ -253,20 +255,32 @@ TEST_CASE("input losses: the bytes of several deleted files are added up", "[nod
   CHECK_THAT(m.reported(), Catch::Contains("at least 15 bytes"));
 }
 
+// Creates a log and deletes it `times` times before the agent can look. If `remains` is true, the
+// log is then created once more.
+json status_after_unseen_files(int times, bool remains, const std::string& words) {
+  using kind = env::dir_changes::event::kind;
+  agent_machine m;
+  told_disk disk(m.host);
+  m.write("/var/log/other.log", "");
+  m.start(std::make_unique<file_input>(m.log.environment(disk.env()),
+                                       std::vector<file_rule>{{{"/var/log/*.log"}}}));
+  for (int i = 0; i < times + (remains ? 1 : 0); ++i) {
+    m.write(app_log, private_line(i));
+    disk.announce(kind::created, app_log);
+    disk.announce(kind::written, app_log);
+    if (i < times) m.remove(app_log);
+  }
+  m.world.run_for(20s);
+  m.stop();
+  return m.status_with(words);
+}
+
 const loss_scenario missed("file_missed", [] {
-  agent_machine m(private_line(1), "/var/log/busy.log");
-  m.spool.full = true;
-  m.write("/var/log/busy.log", "blocks the reader\n");
-  m.world.run_for(5s);
-  m.write(app_log, "");
-  m.world.run_for(20s);
-  m.write("/var/log/app.new", private_line(3));
-  m.write(app_log, private_line(2));
-  REQUIRE(m.host.disk().rename("/var/log/app.new", app_log));
-  m.world.run_for(20s);
-  m.spool.full = false;
-  m.world.run_for(20s);
-  return m.status_with("could not open at least 1 of its files");
+  return status_after_unseen_files(2, true, "could not open at least 2 of its files");
+});
+
+const loss_scenario unseen("file_unseen", [] {
+  return status_after_unseen_files(1, false, "may have missed lines of /var/log/app.log, because");
 });
 
 const loss_scenario unclosed_quote("input_quote_unclosed", [] {
@@ -432,7 +446,7 @@ const loss_scenario overflow("socket_overflow", [] {
 
 }  // namespace
 
-TEST_CASE("input losses: a file that changes while the agent is stopped or paused is reported once",
+TEST_CASE("input losses: a file that changes while the agent cannot read is read or reported once",
           "[node]") {
   const bool paused = GENERATE(false, true);
   const bool truncates = GENERATE(false, true);
@@ -463,14 +477,17 @@ TEST_CASE("input losses: a file that changes while the agent is stopped or pause
   m.follow();
   m.world.run_for(truncation_noticed_within);
   const std::vector<loss::entry> entries = m.log.entries();
+  if (paused && !truncates) {
+    // A paused agent holds the file open, and so it can still read it.
+    CHECK(std::ranges::count(m.spool.kept.texts(), "never read") == 1);
+    CHECK(entries.empty());
+    return;
+  }
   REQUIRE(entries.size() == 1);
   CHECK(entries[0].subject == app_log);
   CHECK(entries[0].times == 1);
-  // A paused agent still scans, and so it has seen the unread bytes of a file that it finds
-  // deleted.
-  const bool knows = paused && !truncates;
-  CHECK(entries[0].code == (knows ? "file_deleted" : "file_replaced"));
-  CHECK(entries[0].to - entries[0].from > (knows ? 20s : 3min));
+  CHECK(entries[0].code == "file_replaced");
+  CHECK(entries[0].to - entries[0].from > 3min);
 }
 
 TEST_CASE("input losses: a rotation that is read completely is not reported", "[node]") {

@@ -16,8 +16,15 @@ struct dir_changes {
     std::string name;       // Empty if the directory itself was removed or moved.
     friend auto operator<=>(const entry&, const entry&) = default;
   };
+  struct event {
+    enum class kind { written, created, renamed };
+    kind is = kind::written;
+    entry at;
+    entry from = {};  // The name before a rename. Empty if that directory is not watched.
+    bool is_directory = false;
+  };
   std::vector<entry> entries;  // Sorted, without duplicates.
-  std::vector<entry> created;  // Has one element for each time that a file got one of these names.
+  std::vector<event> events;   // In order. Repeated writes to a file may be listed only once.
   bool missed = false;         // If true, events were lost, so any file may have changed.
 };
 

@@ -327,6 +327,9 @@ inline constexpr auto kind_table = std::to_array<kind>({
      "the kernel dropped {lines} on {subject}, because datagrams arrived faster than the agent "
      "could read them",
      "Send the lines over TCP, and check whether a full spool delays the agent"},
+    {"file_unseen", lost, origin::agent,
+     "the agent may have missed lines of {subject}, because {reason}",
+     "Keep log files and stopped containers for longer, and check whether the agent was delayed"},
 });
 
 }  // namespace rows

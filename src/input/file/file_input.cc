@@ -91,6 +91,12 @@ void file_input::impl::restore() {
       }
     }
   }
+  for (const auto& [source, state] : sink_->states()) {
+    if (!source.starts_with(unread_prefix)) continue;
+    followed_file* f = table_.find(std::string_view(source).substr(unread_prefix.size()));
+    if (f != nullptr) f->bytes = parse_number<std::uint64_t>(state).value_or(0);
+    if (f == nullptr) useless.push_back(source);
+  }
   for (const std::string& source : useless) sink_->forget(source);
   table_.mark_unwatched(looks_);
 }
@@ -120,7 +126,10 @@ env::awaitable<void> file_input::impl::follow() {
     if (stopped) co_return;
     take_changes();
     look_at_clocks();
-    if (!table_.with_news().empty()) live_news_.notify();
+    if (!table_.with_news().empty()) {
+      live_news_.notify();
+      if (reading_live_) agenda_news_.notify();  // The files must wait, so hold_files() is due.
+    }
     co_await watch_->wait(follow_tick);
     co_await env_.loop.sleep(gather_time);
   }
@@ -128,16 +137,14 @@ env::awaitable<void> file_input::impl::follow() {
 
 void file_input::impl::take_changes() {
   const boot_time now = env_.clock.boot();
-  told_ = now;
+  const boot_time earliest = std::exchange(told_, now);
   const env::dir_changes changes = watch_->take();
   if (changes.missed) {
     table_.all_changed();
     agenda_.add_everything();
+    report_overflow();
   }
-  for (const auto& [directory, name] : changes.created) {
-    const std::string* source = table_.source_at(path_in(directory == "." ? "" : directory, name));
-    if (source != nullptr) losses_.count_created(*source, now);
-  }
+  for (const env::dir_changes::event& event : changes.events) take_event(event, earliest);
   for (const auto& [directory, name] : changes.entries) {
     if (name.empty()) {
       agenda_.add(directory);
@@ -172,7 +179,8 @@ void file_input::impl::look_at_clocks() {
   const std::vector<followed_file*> awake(table_.awake().begin(), table_.awake().end());
   for (followed_file* f : awake) {
     const boot_time alarm = f->busy ? now : look_at(*f, now);
-    if (f->opened) ++open_files_;
+    const bool closed = !f->opened && !f->held;
+    if (!closed) ++open_files_;
     if (!f->busy && !f->opened && f->gone && now - *f->gone >= forget_after) {
       close_streams(*f);
       sink_->forget(f->id);
@@ -185,8 +193,8 @@ void file_input::impl::look_at_clocks() {
       f->read_to = std::max(f->read_to, *to);
       least = std::min(least, f->read_to);
     }
-    const bool rests = !f->busy && !f->news && !f->anew && !f->other && !f->opened;
-    const bool queued = !f->busy && f->news && f->in_backlog() && !f->opened;
+    const bool rests = !f->busy && !f->news && !f->anew && !f->other && closed;
+    const bool queued = !f->busy && f->news && f->in_backlog() && closed;
     if (rests && (!to || *to >= no_other_)) table_.let_sleep(*f, alarm, to.has_value());
     if (queued) table_.let_sleep(*f, boot_time::max(), false);
   }
@@ -231,7 +239,11 @@ boot_time file_input::impl::look_at(followed_file& f, boot_time now) {
   if (fails && is_over(f.failed_at, pause)) f.news = true;
   // A deleted file occupies disk space for as long as it is open.
   if (f.gone && origins_.waits(f, *sink_) && is_over(*f.gone, search_time)) f.news = false;
-  if (!f.news && is_over(f.grown, f.gone ? 2 * gone_wait : kept_open)) f.opened.reset();
+  if (!f.news && is_over(f.grown, f.gone ? 2 * gone_wait : kept_open) && f.opened) {
+    f.held = std::make_shared<open_file>(open_file{f.opened->file, nullptr});
+    f.opened.reset();
+  }
+  if (f.held && !f.opened && !f.news && !f.awaits_scan && !stays_open(f)) f.held.reset();
   if (f.gone && !f.opened) {
     const bool unread = !f.told_lost && f.left() > 0;
     if (!f.told_gone && is_over(*f.gone, gone_wait)) report_gone(f);

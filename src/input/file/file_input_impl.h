@@ -25,12 +25,16 @@ namespace oklog::input {
 inline constexpr duration gather_time = std::chrono::milliseconds(20);
 // How often timeouts are checked.
 inline constexpr duration follow_tick = std::chrono::milliseconds(250);
+// Files are closed after each read while this many are open.
+inline constexpr std::size_t open_files_max = 512;
 // Lines older than this get the timestamp in their text instead of the current time.
 inline constexpr duration just_written = std::chrono::minutes(1);
 
 // The name prefixes of the saved states for files and for previously used patterns.
 inline constexpr std::string_view file_prefix = "file:";
 inline constexpr std::string_view pattern_prefix = "files:";
+// Precedes the ID of a deleted file that had unread lines. The state is the file's size.
+inline constexpr std::string_view unread_prefix = "unread:";
 
 struct active_rule {
   file_rule is;
@@ -86,6 +90,21 @@ class file_input::impl {
   env::awaitable<void> follow();
   void take_changes();
 
+  // These functions are in file_holds.cc.
+  bool stays_open(const followed_file& f) const;
+  env::awaitable<void> hold_files();
+  env::awaitable<void> check_deleted_files();
+  void release_large_files();
+  env::awaitable<void> save_unread_size(std::string id);
+
+  // These functions are in file_unseen.cc.
+  void take_event(const env::dir_changes::event& event, boot_time earliest);
+  bool may_be_new_log(const std::string& path, bool is_directory) const;
+  void report_overflow();
+  void report_uncounted_rotations(const std::vector<scanned_file>& found);
+  env::awaitable<void> report_missed_files(const file_scope& scope);
+  void report_unseen(const std::string& path, std::string reason);
+
   // These functions are in file_input_scans.cc.
   env::awaitable<void> look_around();
   env::awaitable<void> survey(file_scope scope);
@@ -113,7 +132,6 @@ class file_input::impl {
   boot_time look_at(followed_file& f, boot_time now);
   void report_misread(const followed_file& f, const file_reading& reading);
   void report_gone(followed_file& f);
-  void report_missed(const std::string& source, std::uint64_t count);
   std::size_t first_rule_of(const std::string& source) const;
   env::awaitable<void> add_loss_notices();
   std::optional<boot_time> read_to(const followed_file& f, boot_time now) const;
@@ -127,7 +145,6 @@ class file_input::impl {
   log_order order_of_log(const followed_file& f) const;
   bool waits_for_older(const followed_file& f) const { return order_of_log(f).must_wait(f); }
   env::awaitable<bool> read_news();
-  env::awaitable<void> open_waiting_files();
   env::awaitable<void> read(files which);
   read_order order_for(const followed_file& f, boot_time now) const;
   env::awaitable<bool> take(followed_file& f, file_reading& reading);
@@ -186,6 +203,8 @@ class file_input::impl {
   file_agenda agenda_;
   std::set<std::string> watched_;  // The directories that have change notifications.
   boot_time told_{};               // Change notifications have been processed up to this time.
+  std::optional<boot_time> overflowed_;  // When change notifications were last lost.
+  boot_time deleted_checked_{};
   bool surveyed_ = false;
   std::uint64_t surveyed_version_ = 0;  // The version of the rules that the last scan used.
   bool surveying_ = false;

@@ -15,7 +15,6 @@ namespace {
 
 constexpr std::size_t files_at_once = 16;
 constexpr std::size_t small_files_at_once = 64;
-constexpr std::size_t open_files_max = 512;
 constexpr duration next_millisecond = std::chrono::milliseconds(2);
 // A file without change notifications may be on a network filesystem and briefly appear truncated.
 constexpr duration remote_doubt = std::chrono::minutes(1);
@@ -66,44 +65,12 @@ env::awaitable<void> file_input::impl::read_live() {
   for (;;) {
     const bool stopped = co_await env::is_cancelled();
     if (stopped) co_return;
-    co_await open_waiting_files();
     if (reading_waits_) {
       (void)co_await settled_.wait_for(follow_tick);
       continue;
     }
     const bool more = co_await read_news();
     if (!more) (void)co_await live_news_.wait_for(follow_tick);
-  }
-}
-
-// Opens the live files that wait for an older file, because an open file can still be read if the
-// next rotation deletes it.
-env::awaitable<void> file_input::impl::open_waiting_files() {
-  struct opening {
-    std::string id;
-    state_ptr state;
-    std::optional<allowed_paths> within;
-    std::shared_ptr<open_file> opened;
-  };
-  std::vector<opening> all;
-  for (followed_file* f : table_.with_news()) {
-    if (all.size() == files_at_once || open_files_ + all.size() >= open_files_max) break;
-    if (!f->never_opened || f->opened_early || f->rotated() || !waits_for_older(*f)) continue;
-    f->opened_early = true;
-    all.push_back({f->id, f->state, rules_[f->rule].is.within, nullptr});
-  }
-  if (all.empty()) co_return;
-  const auto open = [&] {
-    for (opening& one : all) one.opened = open_known(env_.fs, one.within, *one.state);
-  };
-  co_await env::offload(env_.loop, open);
-  for (opening& one : all) {
-    followed_file* f = table_.find(one.id);
-    if (f == nullptr || !one.opened || f->busy || !f->never_opened) continue;
-    if (f->gone || f->state->inode != one.state->inode) continue;
-    f->opened = std::move(one.opened);
-    f->never_opened = false;
-    table_.wake(*f);
   }
 }
 
@@ -296,7 +263,7 @@ env::awaitable<void> file_input::impl::read(files which) {
     f.busy = false;
     if (going && ready && f.active) {
       take_outcome(f, readings[i], before);
-      if (f.opened && !f.opened->text->packed()) f.note_reading(now);
+      if (f.opened && f.opened->text && !f.opened->text->packed()) f.note_reading(now);
     }
     if (std::exchange(f.told, false)) table_.changed(f);
     if (!f.active) look_again_at(f);  // A new rule may match the file.
@@ -421,6 +388,10 @@ void file_input::impl::take_outcome(followed_file& f, const file_reading& readin
   f.never_opened = false;
   f.waits_for_limit = false;
   f.opened = reading.opened;
+  f.held.reset();
+  f.hold_tried = false;
+  if (!f.told) f.written.reset();
+  if (!f.told && reading.named) f.displaced = false;
   const bool moved = f.state->offset != before || !reading.parts.empty();
   if (reading.ended) {
     file_state done = *f.state;
@@ -451,7 +422,9 @@ void file_input::impl::take_other_text(followed_file& f) {
   const bool remote = agenda_.silent().contains(directory_of(place));
   if (remote && now - *f.other < remote_doubt) return;
   close_streams(f);
-  losses_.count_found(f.state->source, now);
+  // The truncation itself is reported as a write, so only an earlier write is a sign of lost lines.
+  if (f.written && now - *f.written < gone_wait) f.written.reset();
+  losses_.count_found(f.state->source);
   table_.split(f, new_id(), now);
   look_again_at(f);
 }

@@ -40,6 +40,8 @@ env::awaitable<void> file_input::impl::look_around() {
   for (;;) {
     const bool stopped = co_await env::is_cancelled();
     if (stopped) co_return;
+    co_await hold_files();
+    co_await check_deleted_files();
     file_scope due = agenda_.take_due(env_.clock.boot());
     if (!due.empty()) {
       co_await survey(std::move(due));
@@ -102,14 +104,16 @@ env::awaitable<void> file_input::impl::survey(file_scope scope) {
     });
   };
   co_await env::offload(env_.loop, look);
+  take_changes();  // Notifications about the files that the scan has found must be counted first.
   if (version == rules_version_) {  // Discard the result if the rules have changed.
     const std::size_t files = found.files.size();
+    report_uncounted_rotations(found.files);
+    losses_.note_directories(found.directories);
     co_await take_directories(order.scope, found.directories, std::move(silent));
     agenda_.note_look(order.scope, begun, env_.clock.boot(), files);
     co_await take_findings(order, std::move(found));
+    co_await report_missed_files(order.scope);
     if (found_all_) {
-      const auto missed = losses_.end_scan(order.scope, doubts_.held, env_.clock.boot());
-      for (const auto& [source, count] : missed) report_missed(source, count);
       no_other_ = std::max(no_other_, all_seen(told));
       co_await note_looks(wall_ms_of(no_other_));
     }
@@ -189,6 +193,7 @@ env::awaitable<void> file_input::impl::take_findings(const file_scan_request& or
   for (const scanned_file& s : fresh) {
     if (s.source != s.file.path) doubts_.held.insert(s.source);
   }
+  std::vector<std::string> missing_busy;
   for (const std::string& id : found.missing) {
     followed_file* f = table_.find(id);
     if (f == nullptr || inherited.contains(id)) continue;
@@ -196,7 +201,8 @@ env::awaitable<void> file_input::impl::take_findings(const file_scan_request& or
     const std::string& source = f->state->source;
     if (moved_ && !f->gone) doubts_.held.insert(*held.insert(source).first);
     // The copy of a file whose text is unknown cannot be recognised, so only the copy is read.
-    if (!f->busy && !f->state->has_text() && doubts_.held.contains(source)) f->opened.reset();
+    if (!f->busy && !f->state->has_text() && doubts_.held.contains(source)) f->close();
+    if (f->busy) missing_busy.push_back(id);
     table_.missing(id, now);
   }
   const bool all_taken = co_await take_fresh(std::move(fresh), order.now);
@@ -205,6 +211,7 @@ env::awaitable<void> file_input::impl::take_findings(const file_scan_request& or
     return !held.contains(source) && (scope.holds(source) || !order.doubts.held.contains(source));
   });
   for (const std::string& source : held) agenda_.add_later(source, now + look_again_after);
+  for (const std::string& id : missing_busy) co_await save_unread_size(id);
   std::vector<position> changes = doubts_.update_unrelated(scope, found.unrelated);
   for (position& at : changes) {
     if (at.state.empty()) {
@@ -378,7 +385,8 @@ followed_file& file_input::impl::add_fresh(const scanned_file& s,
   f.bytes_when_found = surveyed_ && written_now ? 0 : s.file.facts.bytes;
   f.backlog = true;
   f.never_opened = true;
-  if (surveyed_ && !is_copy) losses_.count_found(f.state->source, now);
+  if (!is_copy) losses_.count_found(f.state->source);
+  if (f.rotated()) losses_.count_found(f.path);  // It may have been mistaken for a new log.
   if (f.rotated()) f.opening = s.opening;
   f.all_read = now;
   f.read_to = read_until_.value_or(boot_time());

@@ -1,8 +1,15 @@
 #include "input/file/file_losses.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace oklog::input {
+namespace {
+
+// A scan can miss a file that is being renamed, so a later scan must confirm that it is missing.
+constexpr duration missed_confirmed_after = std::chrono::seconds(1);
+
+}  // namespace
 
 file_losses::total& file_losses::total_of(const std::string& source, boot_time now) {
   if (now - pruned_ >= std::chrono::minutes(1)) {
@@ -16,24 +23,31 @@ file_losses::total& file_losses::total_of(const std::string& source, boot_time n
   return sum;
 }
 
-// A scan may find a file before its notification arrives, but only by a moment.
-bool file_losses::balance::is_stale(boot_time now) const {
-  return created == 0 && expected == 0 && (found == 0 || now - changed > std::chrono::seconds(5));
-}
-
-file_losses::balance& file_losses::balance_of(const std::string& source, boot_time now) {
+void file_losses::count_created(const std::string& source, bool is_directory) {
   balance& files = balances_[source];
-  if (files.is_stale(now)) files = {};
-  files.changed = now;
-  return files;
+  ++files.created;
+  files.is_directory = is_directory;
 }
 
-void file_losses::count_created(const std::string& source, boot_time now) {
-  ++balance_of(source, now).created;
+void file_losses::count_renamed_away(const std::string& source) {
+  const auto at = balances_.find(source);
+  if (at == balances_.end()) return;
+  std::uint64_t& count = at->second.created > 0 ? at->second.created : at->second.expected;
+  if (count > 0) --count;
 }
 
-void file_losses::count_found(const std::string& source, boot_time now) {
-  ++balance_of(source, now).found;
+void file_losses::note_written(const std::string& source) {
+  if (const auto at = balances_.find(source); at != balances_.end()) at->second.written = true;
+}
+
+void file_losses::note_directories(const std::vector<std::string>& found) {
+  std::erase_if(balances_, [&found](const auto& entry) {
+    if (!entry.second.is_directory) return false;
+    const std::string below = entry.first + "/";
+    const auto at = std::ranges::lower_bound(found, below);
+    return std::ranges::binary_search(found, entry.first) ||
+           (at != found.end() && at->starts_with(below));
+  });
 }
 
 void file_losses::begin_scan(const file_scope& scope) {
@@ -44,20 +58,37 @@ void file_losses::begin_scan(const file_scope& scope) {
   }
 }
 
-std::map<std::string, std::uint64_t> file_losses::end_scan(const file_scope& scope,
-                                                           const std::set<std::string>& held,
-                                                           boot_time now) {
-  std::map<std::string, std::uint64_t> missed;
+file_losses::scan_outcome file_losses::end_scan(const file_scope& scope, bool complete,
+                                                const std::set<std::string>& held, boot_time now) {
+  scan_outcome out;
   for (auto& [source, files] : balances_) {
+    // A file that was created before its directory was watched must not cancel a missed file.
+    files.found = std::min(files.found, files.expected + files.created);
     if (!scope.holds(source) || held.contains(source)) continue;
-    // The current file need not count as found, because it may be a known file that has come back.
-    const std::uint64_t seen = std::max<std::uint64_t>(files.found, 1);
-    if (files.expected > seen) missed[source] = files.expected - seen;
-    files.found -= std::min(files.found, files.expected);
-    files.expected = 0;
+    if (complete || files.found >= files.expected) settle(source, files, now, out);
+    if (files.expected > 0) out.undecided.push_back(source);
   }
-  std::erase_if(balances_, [now](const auto& entry) { return entry.second.is_stale(now); });
-  return missed;
+  std::erase_if(balances_, [](const auto& entry) {
+    return entry.second.created == 0 && entry.second.expected == 0;
+  });
+  return out;
+}
+
+void file_losses::settle(const std::string& source, balance& files, boot_time now,
+                         scan_outcome& out) {
+  const std::uint64_t matched = std::min(files.found, files.expected);
+  files.found -= matched;
+  files.expected -= matched;
+  files.suspected = std::min(files.suspected, files.expected);
+  if (files.suspected > 0 && now - files.since >= missed_confirmed_after) {
+    const std::uint64_t certain = files.suspected - (files.none_found ? 1 : 0);
+    out.missed.push_back({source, files.is_directory ? 0 : certain, files.written});
+    files.expected -= std::exchange(files.suspected, 0);
+  }
+  if (files.suspected > 0) return;
+  files.suspected = files.expected;
+  files.since = now;
+  files.none_found = matched == 0;
 }
 
 }  // namespace oklog::input

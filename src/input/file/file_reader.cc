@@ -110,12 +110,12 @@ class reader {
   }
 
   result<> read() {
-    const bool fresh = !out_.opened;
-    if (fresh) {
+    const bool fresh = !out_.opened || !out_.opened->text;
+    if (!out_.opened) {
       TRY(open());
     }
     TRY_LET(out_.facts, out_.opened->file->facts());
-    if (!fresh) {
+    if (order_.opened) {
       const auto named = fs_.facts_of(state_.place);
       out_.named = named && named->inode == out_.facts.inode;
     }

@@ -19,7 +19,7 @@ namespace oklog::input {
 // A file that is kept open between reads.
 struct open_file {
   std::shared_ptr<env::file> file;
-  std::unique_ptr<file_text> text;
+  std::unique_ptr<file_text> text;  // Null until the first read.
 };
 
 struct read_order {

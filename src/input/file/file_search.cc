@@ -408,6 +408,23 @@ bool rule_matches(const file_rule& rule, std::string_view path) {
                      [&](const std::string& pattern) { return pattern_means(pattern, path); });
 }
 
+bool rule_matches_below(const file_rule& rule, const std::string& directory) {
+  if (is_excluded(rule, directory)) return false;
+  const std::vector<std::string> path = path_parts(directory);
+  for (const std::string& pattern : rule.paths) {
+    for (const std::string& one : alternatives_of(pattern)) {
+      std::vector<std::string> parts = path_parts(one);
+      const bool may_name_directory = !parts.empty() && !has_wildcard(parts.back());
+      if (may_name_directory) parts.emplace_back(any_directories);
+      if (!parts.empty() && parts.back() != any_directories) parts.pop_back();
+      for (; !parts.empty(); parts.pop_back()) {
+        if (parts_match(parts, 0, path, 0)) return true;
+      }
+    }
+  }
+  return false;
+}
+
 file_search search_files(env::filesystem& fs, const std::vector<file_rule>& rules,
                          const std::vector<std::string>& own, const own_process& process,
                          const file_scope& scope, const directory_watch& watch) {

@@ -78,5 +78,7 @@ bool pattern_means(const std::string& pattern, std::string_view path);
 bool is_excluded(const file_rule& rule, std::string_view path);
 // Returns true if the rule matches the path, whether or not the file exists.
 bool rule_matches(const file_rule& rule, std::string_view path);
+// Returns true if the rule may match files in the directory or below it.
+bool rule_matches_below(const file_rule& rule, const std::string& directory);
 
 }  // namespace oklog::input

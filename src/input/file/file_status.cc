@@ -27,6 +27,8 @@ void file_input::impl::report_gone(followed_file& f) {
   if (!looked && env_.clock.boot() - *f.gone < search_time) return;
   f.told_gone = true;
   gone_.push_back(f.id);
+  const std::string unread = std::string(unread_prefix) + f.id;
+  if (sink_->states().contains(unread)) sink_->forget(unread);
   const std::string& source = f.state->source;
   const std::size_t rule = f.active ? f.rule : first_rule_of(source);
   if (f.passed_over || rule == rules_.size()) return;
@@ -40,18 +42,11 @@ void file_input::impl::report_gone(followed_file& f) {
     report("file_deleted", rule, std::move(lost));
   } else if (table_.may_have_grown_unseen(f, wall_ms_of(f.read_to))) {
     report("file_replaced", rule, std::move(lost));
-  } else if (f.never_opened && !f.state->was_read() && !f.rotated() &&
-             table_.is_there(f.state->place)) {
-    report_missed(source, 1);  // The file was empty when it was found, and has been replaced.
+  } else if ((f.written && !f.state->complete) ||
+             (f.never_opened && !f.state->was_read() && !f.rotated())) {
+    lost.values["reason"] = "it was deleted or truncated before the agent could read it";
+    report("file_unseen", rule, std::move(lost));
   }
-}
-
-void file_input::impl::report_missed(const std::string& source, std::uint64_t count) {
-  const std::size_t rule = first_rule_of(source);
-  if (rule == rules_.size()) return;
-  std::uint64_t& sum = losses_.total_of(source, env_.clock.boot()).files;
-  sum += count;
-  report("file_missed", rule, {.subject = source, .values = {{"files", std::to_string(sum)}}});
 }
 
 // Returns the number of rules if none matches.
@@ -91,7 +86,8 @@ env::awaitable<void> file_input::impl::add_loss_notices() {
 }
 
 std::optional<source_status> file_input::impl::status_of(const followed_file& f) const {
-  if (!f.active || (f.gone && f.looked_for)) return std::nullopt;
+  const bool still_readable = f.opened && f.left() > 0;
+  if (!f.active || (f.gone && f.looked_for && !still_readable)) return std::nullopt;
   // Hide rotated files that no pattern matches and that had nothing to read.
   const bool unread = f.lines_read == 0 && f.behind() == 0;
   if (unread && f.rotated() && !rule_matches(rules_[f.rule].is, f.path)) return std::nullopt;

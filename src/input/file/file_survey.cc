@@ -106,7 +106,8 @@ bool file_scan::take_known(found_file& f) {
       const bool unread = !read && renamed_unread(f, k);
       const bool unchanged = !moved && k.bytes == f.facts.bytes && k.modified == f.facts.modified;
       const bool checked = unread || (unchanged && !read);
-      if ((moved || several) && !checked && !holds_all(f, *k.state)) continue;
+      const bool pinned = k.is_open && !k.state->has_text();
+      if ((moved || several) && !checked && !pinned && !holds_all(f, *k.state)) continue;
       if (!moved && !several && !unchanged && was_overwritten(f, k)) continue;
       if (!read && !checked && f.facts.bytes > 0 && is_named_like_copy(f.place)) {
         unproven_.emplace(f.place, at->second);

@@ -30,6 +30,7 @@ struct known_file {
   std::uint64_t bytes = 0;
   wall_time modified{};
   bool has_opening = false;  // True if a scan has read the file's first lines.
+  bool is_open = false;      // If true, no other file can have its inode.
 };
 
 // `known` must be sorted by ID. Returns null if it has no such file.

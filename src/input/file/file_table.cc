@@ -20,8 +20,9 @@ constexpr std::uint64_t finished_after_ms = 3'600'000;
 known_file as_known(const followed_file& f, boot_time now) {
   const bool lost = f.gone && now - *f.gone > search_time;
   const bool looked_for = f.gone && f.looked_for;
-  return {f.id,       f.latest(),           lost, looked_for, f.other.has_value(), f.bytes,
-          f.modified, f.opening.has_value()};
+  const bool is_open = f.held || f.opened;
+  return {f.id,       f.latest(),            lost,   looked_for, f.other.has_value(), f.bytes,
+          f.modified, f.opening.has_value(), is_open};
 }
 
 // Sorts a log's rotated files by their names, modification times and first timestamps. `live` may
@@ -122,7 +123,7 @@ void put_in(file_set& set, followed_file& f, bool in) {
 void followed_file::will_not_be_read(std::string why) {
   passed_over = true;
   news = false;
-  opened.reset();
+  close();
   trouble = std::move(why);
 }
 
@@ -435,6 +436,8 @@ void file_table::place(followed_file& f, const found_file& found, boot_time now)
   f.gone.reset();
   f.told_gone = false;
   f.awaits_scan = false;
+  f.displaced = false;
+  if (changed || moved || resumed) f.hold_tried = false;
   if (changed) {
     if (found.facts.bytes < f.bytes) f.passed_over = false;
     if (found.facts.bytes != f.bytes) f.reserved.reset();
@@ -473,7 +476,8 @@ void file_table::take(const scanned_file& found, boot_time now, bool first) {
   }
   const bool successor = found.is == scanned_file::verdict::successor;
   if (successor) {
-    f->opened.reset();
+    f->close();
+    f->written.reset();
     f->reserved.reset();
     free_place(*f);
     f->state = found.state;
@@ -508,6 +512,8 @@ void file_table::missing(const std::string& id, boot_time now) {
   if (f->other) f->forget_other_text();
   free_place(*f);
   // A deleted file that is still open can be read to its end.
+  f->opened_early = !f->opened && f->held;
+  if (f->opened_early) f->opened = f->held;
   f->news = f->opened != nullptr;
   wake(*f);
 }
@@ -520,10 +526,13 @@ const std::string* file_table::source_at(const std::string& path) const {
                                                                        : nullptr;
 }
 
-bool file_table::changed(const std::string& path) {
+followed_file* file_table::file_at(const std::string& path) {
   const auto at = ids_.find(path);
-  if (at == ids_.end()) return false;
-  followed_file* f = find(at->second);
+  return at == ids_.end() ? nullptr : find(at->second);
+}
+
+bool file_table::changed(const std::string& path) {
+  followed_file* f = file_at(path);
   if (f == nullptr) return false;
   changed(*f);
   return !f->state->complete;  // A compressed file that changes may have been replaced.
@@ -577,7 +586,7 @@ void file_table::split(followed_file& f, const std::string& new_id, boot_time no
   f.gone = now;
   f.looked_for = false;
   f.news = false;
-  f.opened.reset();
+  f.close();
   f.forget_other_text();
   reorder(f);
   wake(f);

@@ -66,8 +66,12 @@ struct followed_file {
   bool passed_over = false;    // True if the file is skipped because it is not text.
   // True if the file was its log's newest when the agent stopped, and has not been read since.
   bool unwatched = false;
-  bool never_opened = false;  // True if the file was new in this run and has not been opened yet.
-  bool opened_early = false;  // True once the agent has tried to open the file while it waits.
+  bool never_opened = false;  // True if the file was new in this run and has not been read yet.
+  bool hold_tried = false;    // True if `held` was attempted since the last read or scanned change.
+  bool opened_early = false;  // True if `opened` was taken from `held`.
+  bool displaced = false;     // True if a notification says that another file has taken its path.
+  // The earliest time of a write that a notification has reported and no read has followed.
+  std::optional<boot_time> written;
   bool told_gone = false;
   bool told_lost = false;          // True if the agent has stopped looking for the file.
   std::optional<boot_time> gone;   // When the file disappeared.
@@ -75,6 +79,8 @@ struct followed_file {
   bool awaits_scan = false;        // True if a read has found that the file may have moved.
   std::optional<boot_time> other;  // When the content first differed from the saved hashes.
   std::shared_ptr<open_file> opened;
+  // Keeps the file readable in case it is deleted before its next read (see file_holds.cc).
+  std::shared_ptr<open_file> held;
   std::optional<file_opening> opening;  // Set only for a rotated file.
   bool lent = false;  // True while a read of the previous file may consume the start of this file.
 
@@ -130,6 +136,10 @@ struct followed_file {
            (opening && opening->format >= file_format::docker);
   }
   void will_not_be_read(std::string why);
+  void close() {
+    opened.reset();
+    held.reset();
+  }
   // Resets `bytes` to the size of the original text, after different content was found in the file.
   void forget_other_text();
   // Updates the size of the file and of its text after a successful read.
@@ -204,6 +214,7 @@ class file_table {
   void missing(const std::string& id, boot_time now);
 
   bool is_there(const std::string& path) const { return ids_.contains(path); }
+  followed_file* file_at(const std::string& path);
   // Returns the source of the log whose live file has this path, or null if there is no such log.
   const std::string* source_at(const std::string& path) const;
   // Records a change to this path. Returns false if a scan is needed to identify the file.

@@ -141,6 +141,7 @@ export const noticesZh: Record<string, string> = {
   local_old_defaults: "本机日志最初由旧版本采集，因此本节点仍按旧版本的方式拆分日志和命名服务。如需合并多行日志并按程序命名服务，请使用 -new-defaults 重启一次节点",
   file_deleted: "{subject} 的一个文件在采集端读完之前被删除或清空，至少缺少 {bytes} 字节。请延长轮转文件的保留时间，并检查限速或缓冲区已满是否拖慢了采集端",
   file_missed: "{subject} 轮转过快，采集端至少有 {files} 个文件未能打开，这些文件中的日志全部缺失。请降低轮转频率，或保留更多轮转文件",
+  file_unseen: "采集端可能漏读了 {subject} 的日志：{reason}。请延长日志文件的保留时间",
   file_replaced: "{subject} 在采集端停止或暂停期间被替换、清空或删除，采集端可能漏掉了它最后的日志。请用重命名的方式轮转文件，并保留旧文件直到采集端读完",
   file_skipped: "采集端跳过了 {subject} 的日志（{lines}）：{reason}。如需这些日志，请以纯文本通过管道传给 `oklog forward`；否则请把该路径加入输入的 `exclude`",
   file_too_old: "采集端开始跟踪 {subject} 时，跳过了超过一天未修改的文件（例如 {file}）中已有的日志。如需这些日志，请把文件通过管道传给 `oklog forward -time line`；对新的输入，可用 -start 选择从何处开始读取",
