@@ -36,8 +36,8 @@ class rotation_machine {
   ~rotation_machine() { stop(); }
 
   void start(const file_rule& rule) {
-    input_ = std::make_unique<file_input>(
-        losses_.environment(notifies_ ? told_.env() : host_.env()), std::vector<file_rule>{rule});
+    const env::environment env = losses_.environment(notifies_ ? told_.env() : host_.env());
+    input_ = std::make_unique<file_input>(env, std::vector<file_rule>{rule});
     tasks_ = std::make_unique<env::task_group>(host_.env().loop);
     tasks_->spawn(run(input_.get(), &spool_));
   }
@@ -339,8 +339,8 @@ class churn_sample {
   explicit churn_sample(std::uint64_t seed) : random_(seed), machine_(seed) {}
 
   void run() {
-    for (const char* path : {"/docker/other", "/var/log/pods/other", "/jobs/other", "/flat/other"}) {
-      machine_.write(path, "");
+    for (const std::string root : {"/docker", "/var/log/pods", "/jobs", "/flat"}) {
+      machine_.write(root + "/other", "");
     }
     machine_.start(rule_);
     machine_.pass(2s);
@@ -570,6 +570,22 @@ TEST_CASE("rotation: a file that is renamed or compressed while the spool is ful
   CHECK(std::ranges::none_of(m.losses(), claims_loss));
 }
 
+TEST_CASE("rotation: an idle log that is written and deleted at once is read or reported",
+          "[input]") {
+  const bool is_container = GENERATE(false, true);
+  const std::string path = is_container ? "/var/log/pods/shop_job_01/main/0.log" : rotating_log;
+  rotation_machine m;
+  m.write(path, "");
+  m.start({{"/var/log/**/*.log"}});
+  m.pass(1min);
+  m.write(path, orders(1, 1));
+  m.remove(path);
+  m.pass(1min);
+  CHECK(text_read(m, path) == (is_container ? orders(1, 1) : ""));
+  REQUIRE(m.losses().size() == (is_container ? 0 : 1));
+  if (!is_container) CHECK(m.losses()[0].code == "file_unseen");
+}
+
 TEST_CASE("rotation: a large deleted file is closed and reported while the spool stays full",
           "[input]") {
   rotation_machine m;
@@ -613,6 +629,12 @@ TEST_CASE("rotation: short-lived paths that cannot hold unread lines are not rep
   SECTION("a log that is deleted and begun again") {
     m.remove(rotating_log);
     m.write(rotating_log, orders(4, 5));
+  }
+  SECTION("a log that is replaced by an empty file several times") {
+    for (int i = 0; i < 3; ++i) {
+      m.remove(rotating_log);
+      m.write(rotating_log, "");
+    }
   }
   SECTION("a log that is truncated") { m.truncate(rotating_log); }
   m.pass(1min);

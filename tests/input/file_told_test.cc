@@ -165,7 +165,8 @@ TEST_CASE("files: a file that is deleted before the agent can open it is reporte
   m.write("/var/log/app.log", "1\n");
   m.pass(2s);
   // These waiting files use up the agent's descriptors.
-  for (int i = 0; i < 600; ++i) m.write("/var/log/busy/" + std::to_string(i) + "x", "");
+  const auto busy_path = [](int i) { return "/var/log/busy/" + std::to_string(i) + "x"; };
+  for (int i = 0; i < 600; ++i) m.write(busy_path(i), "");
   m.pass(2s);
   for (int i = 1; i <= 6; ++i) {
     if (i > 1) m.write("/var/log/app.log", std::to_string(i) + "\n");
@@ -181,6 +182,8 @@ TEST_CASE("files: a file that is deleted before the agent can open it is reporte
   for (int i = 2; i <= 4; ++i) REQUIRE(m.disk().remove("/var/log/app.log." + std::to_string(i)));
   m.pass(2s);
   m.set_full(false);
+  m.pass(2s);
+  for (int i = 0; i < 600; ++i) REQUIRE(m.disk().remove(busy_path(i)));
   m.pass(30s);
   strings all = m.read();
   std::sort(all.begin(), all.end());

@@ -1,5 +1,6 @@
 // Declares the state of a file_input. file_input_scans.cc finds the files, file_input_reads.cc
-// reads them, file_status.cc reports their status and losses, and file_input.cc runs these tasks.
+// reads them, file_holds.cc keeps waiting files open, file_status.cc and file_unseen.cc report
+// their status and losses, and file_input.cc runs these tasks.
 #pragma once
 
 #include <algorithm>

@@ -386,7 +386,9 @@ followed_file& file_input::impl::add_fresh(const scanned_file& s,
   f.backlog = true;
   f.never_opened = true;
   if (!is_copy) losses_.count_found(f.state->source);
-  if (f.rotated()) losses_.count_found(f.path);  // It may have been mistaken for a new log.
+  // A name such as app-1.log may have been counted as a separate log or as a file of app.log.
+  const std::string other = f.rotated() ? f.path : read_log_name(f.path).set;
+  if (other != f.state->source) losses_.count_found(other);
   if (f.rotated()) f.opening = s.opening;
   f.all_read = now;
   f.read_to = read_until_.value_or(boot_time());

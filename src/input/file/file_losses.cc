@@ -25,7 +25,8 @@ file_losses::total& file_losses::total_of(const std::string& source, boot_time n
 
 void file_losses::count_created(const std::string& source, bool is_directory) {
   balance& files = balances_[source];
-  ++files.created;
+  // The previous file is no loss if nothing was written to it.
+  if (std::exchange(files.last_written, false) || files.created == 0) ++files.created;
   files.is_directory = is_directory;
 }
 
@@ -34,10 +35,12 @@ void file_losses::count_renamed_away(const std::string& source) {
   if (at == balances_.end()) return;
   std::uint64_t& count = at->second.created > 0 ? at->second.created : at->second.expected;
   if (count > 0) --count;
+  at->second.last_written = true;  // Any earlier file that is still counted was not empty.
 }
 
 void file_losses::note_written(const std::string& source) {
-  if (const auto at = balances_.find(source); at != balances_.end()) at->second.written = true;
+  const auto at = balances_.find(source);
+  if (at != balances_.end()) at->second.written = at->second.last_written = true;
 }
 
 void file_losses::note_directories(const std::vector<std::string>& found) {

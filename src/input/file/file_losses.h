@@ -59,10 +59,12 @@ class file_losses {
     std::uint64_t created = 0;   // Counts the files that were created since a scan last began.
     std::uint64_t expected = 0;  // Counts the files that were created before that scan.
     std::uint64_t found = 0;
-    std::uint64_t suspected = 0;  // Counts the expected files that every scan has missed...
-    boot_time since{};            // ...since this time.
-    bool none_found = false;      // True if the first of those scans found no new file at all.
-    bool written = false;
+    // Counts the expected files that every scan has missed since the time `since`.
+    std::uint64_t suspected = 0;
+    boot_time since{};
+    bool none_found = false;    // True if the first of those scans found no new file at all.
+    bool written = false;       // True if any of the created files may contain lines.
+    bool last_written = false;  // True if the latest one may.
     bool is_directory = false;
   };
   static void settle(const std::string& source, balance& files, boot_time now, scan_outcome& out);

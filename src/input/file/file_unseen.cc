@@ -99,7 +99,7 @@ void file_input::impl::report_uncounted_rotations(const std::vector<scanned_file
   for (const auto& [source, directory] : directories) {
     if (watched_.contains(directory) && !overflowed) continue;
     if (!surveyed_ && table_.source_at(source) != nullptr) continue;  // See report_gone().
-    report_unseen(source, "it was rotated unobserved, and its older files may have been deleted");
+    report_unseen(source, "it was rotated while the agent could not watch its directory");
   }
 }
 

@@ -73,41 +73,36 @@ class ShortLivedFiles(AgentCase):
     def loss(self, code, subject):
         return oklog.until(lambda: self.losses().get((code, str(subject))), f"{code} for {subject}")
 
-    def start(self):
-        """Returns a node and an agent that has finished its first scan."""
-        node = self.node(*oklog.QUICK).start()
-        (self.root / "first.log").write_text("the first line\n")
-        agent = self.agent(*self.patterns, node.durable)
-        self.stored(node, "the first line")
-        return node, agent
-
-    def run_jobs_while_the_spool_is_full(self, node):
-        """Returns the agent's process and flags, and the removed containers. The node is frozen."""
-        flags = (*self.patterns, "-spool.size", "1MiB", node.durable)
-        agent = self.agent(*flags)
-        self.until_logged("no files match")
+    def fill_spool(self, node):
         freeze(node.process)
         self.addCleanup(node.process.send_signal, signal.SIGCONT)
         Container(self.root, "busy").write(*(base64.b64encode(os.urandom(750)).decode() for _ in range(12_000)))
-        self.until_logged("spool is full")
-        jobs = []
-        for number in range(3):
-            job = Container(self.root, f"job{number}")
-            oklog.until(lambda: has_open(agent, job.log), "the agent to open the log")
-            self.status()  # The agent looks up the container's name before it responds again.
-            job.write(f"result of job {number}.")
-            jobs.append(job)
-        return agent, flags, jobs
+        oklog.until(lambda: self.status()["spool"]["bytes"] >= 1 << 20, "the spool to be full")
+
+    def run_job(self, agent, name):
+        job = Container(self.root, name)
+        oklog.until(lambda: has_open(agent, job.log), "the agent to open the log")
+        job.write(f"result of {name}.")
+        return job
+
+    def start(self, *flags):
+        """Returns a node and an agent that has finished its first scan."""
+        node = self.node(*oklog.QUICK).start()
+        (self.root / "first.log").write_text("the first line\n")
+        agent = self.agent(*self.patterns, *flags, node.durable)
+        self.stored(node, "the first line")
+        return node, agent
 
     def test_containers_that_come_and_go_while_the_spool_is_full_are_read(self):
-        node = self.node(*oklog.QUICK).start()
-        _, _, jobs = self.run_jobs_while_the_spool_is_full(node)
+        node, agent = self.start("-spool.size", "1MiB")
+        self.fill_spool(node)
+        jobs = [self.run_job(agent, f"job{number}") for number in range(3)]
         for job in jobs:
             job.remove()
         node.process.send_signal(signal.SIGCONT)
         for number in range(len(jobs)):
-            self.stored(node, f"result of job {number}.")
-        self.assertIn(b"result of job 0.", node.query("-from", "1d", "-where", "container=job0").stdout)
+            self.stored(node, f"result of job{number}.")
+        self.assertIn(b"result of job0.", node.query("-from", "1d", "-where", "container=job0").stdout)
         self.assertEqual(self.losses(), {})
 
     def test_the_first_lost_file_of_a_new_container_is_counted(self):
