@@ -60,7 +60,7 @@ bool all_have_usual_topic(std::string_view lines) {
 }
 
 // Returns a value for piece::number that increases with the old ID.
-std::uint64_t number_of(const ulid& id) {
+std::uint64_t ordinal_of(const ulid& id) {
   const std::uint64_t sequence =
       ((id.ms() % hour_of_ms) << random_bits) | (id.stream() >> (40 - random_bits));
   return id.ms() / hour_of_ms % hours_apart * ulid::seq_max + sequence;
@@ -227,7 +227,7 @@ class go_data final : public go_data_input {
   std::uint64_t next_number(const ulid& id) {
     if (id == last_id_) return last_number_;
     const bool follows = id > last_id_ && id.ms() == last_id_.ms();
-    last_number_ = std::max(number_of(id), follows ? last_number_ + 1 : 0);
+    last_number_ = std::max(ordinal_of(id), follows ? last_number_ + 1 : 0);
     last_id_ = id;
     return last_number_;
   }
