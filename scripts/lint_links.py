@@ -9,7 +9,7 @@ TOP = pathlib.Path(__file__).resolve().parent.parent
 CODE = re.compile(r"```.*?```", re.S)
 HEADING = re.compile(r"^#+ (.*)$", re.M)
 LINK = re.compile(r"\]\(([^)\s]+)\)")
-GUIDE_WORDS_MAX = 44_000
+GUIDE_WORDS_MAX = 37_000
 
 
 def anchor(heading: str) -> str:

@@ -15,7 +15,7 @@ target_link_libraries(put_in_parts PRIVATE oklog_bucket)
 set(of_release access_tour affected agents alert_split alerts bucket_files bucket bucket_ceph bucket_minio cluster_id former_id_expiry c_reader calc case cat changes chart cli clients closing column_switch coming_from commands company config_file counts dashboards drop_command dropping_tour elastic elastic_output erase erase_cluster erase_confirmation etcd fields fire_netns fleet_crowd fluent fluent_chunks gossip_netns grafana grep heartbeat journald kafka
   archive bench_real changes_accuracy choosing compose configuration_upgrade one_tool dependencies image release_script
   kafka_faults kafka_kill keep kill_loop kubernetes_real lines list login logql loki loki_labels lost_node make_token manifests mcp monitoring names numbered otlp outputs outputs_page outputs_web own_log package
-  partial_readers patterns pod_role production proxy push_topics rabbitmq rabbitmq_kill readme released retries rotation_loop search server server_changes shell_manual signon_proxy sites sources stream_faults syslog tiers tokens transfer transfer_kill web_sign_in_browser where)
+  partial_readers patterns pod_role production proxy push_topics rabbitmq rabbitmq_kill readme released retries rotation_loop search server server_changes shell_manual signon_proxy sites sources stream_faults syslog tiers tokens transfer transfer_kill translations web_sign_in_browser where)
 # A test is in the quick tier unless it is listed here (see cmake/tiers.cmake). The full tier covers packaging and
 # long faults. The long tier looks for rare faults, or needs servers that take long to install.
 set(full alert_split archive bench_real compose image manifests package real_cause

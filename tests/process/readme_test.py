@@ -242,6 +242,11 @@ class Pages(unittest.TestCase):
                     self.assertTrue(tour.read_tour(text), "the examples are gone")
                     self.assertIsNone(tour.first_not_run(text, tour.script_of(page)))
 
+    def test_the_commands_in_the_reference_for_investigations_are_in_the_script_of_the_guide(self):
+        text = (TOP / "docs/reference/investigations.md").read_text(encoding="utf-8")
+        self.assertTrue(tour.TYPED.search(text), "the examples are gone")
+        self.assertIsNone(tour.first_not_run(text, tour.script_of(TOP / "docs/investigating.md")))
+
     def test_no_page_for_users_shows_scaffolding(self):
         for page in (TOP / "README.md", *TOP.glob("docs/*.md")):
             with self.subTest(page.name):

@@ -1,4 +1,4 @@
-"""Signs in to three nodes with Keycloak, in Chromium and with `oklog login`, using the settings in docs/teams.md."""
+"""Signs in to three nodes with Keycloak, in Chromium and with `oklog login`, using the settings in the manual."""
 import json
 import pathlib
 import re
@@ -18,7 +18,7 @@ import programs
 from cluster import ClusterCase
 from tinyproxy import Tinyproxy
 
-MANUAL = (programs.TOP / "docs/teams.md").read_text(encoding="utf-8")
+MANUAL = "".join((programs.TOP / page).read_text(encoding="utf-8") for page in ("docs/teams.md", "docs/reference/rights.md"))
 SECRET = "the-client-secret"
 TOKEN_SECONDS = 8
 FLOWS = {"Standard flow": {"standardFlowEnabled": True},

@@ -25,7 +25,7 @@ def listens(address: str) -> bool:
 
 
 def flags_of_the_manual() -> dict[str, str]:
-    manual = (TOP / "docs/teams.md").read_text(encoding="utf-8")
+    manual = (TOP / "docs/reference/rights.md").read_text(encoding="utf-8")
     command = manual.split("<!-- oauth2-proxy -->\n```sh\n")[1].split("```")[0].replace("\\\n", "")
     return {word.partition("=")[0]: word.partition("=")[2] or "true" for word in shlex.split(command)[1:]}
 

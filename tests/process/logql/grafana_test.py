@@ -264,7 +264,7 @@ class ThroughAProxy(Actions, oklog.Case):
     def setUp(self):
         super().setUp()
         self.n = self.node(*oklog.QUICK).start()
-        manual = (pathlib.Path(__file__).resolve().parents[3] / "docs/grafana.md").read_text(encoding="utf-8")
+        manual = (pathlib.Path(__file__).resolve().parents[3] / "docs/reference/rights.md").read_text(encoding="utf-8")
         location = re.search(r"```nginx\n(.*?)```", manual, re.S).group(1)
         self.source = grafana.DataSource(nginx.start(self, location.replace("n1:7650", self.n.api)), START, END, path="/oklog")
         fill(self.n)

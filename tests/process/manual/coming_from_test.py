@@ -1,4 +1,5 @@
-"""Runs every command in docs/coming-from.md against a mock OK Log node and local etcd, Kafka and RabbitMQ servers."""
+"""Runs every command in docs/reference/predecessors.md against a mock OK Log node and local etcd, Kafka and RabbitMQ
+servers."""
 import calendar
 import http.server
 import json
@@ -18,7 +19,7 @@ import oklog
 import rabbitmq
 from manual.commands_test import Shown
 
-PAGE = "docs/coming-from.md"
+PAGE = "docs/reference/predecessors.md"
 QUICKSTART = """
 for i in `seq 1 3`; do
   sleep 0.25

@@ -131,7 +131,7 @@ class Configs(oklog.Case):
         self.assertGreater(checked, 3, "the configs are gone")
 
     def test_the_sample_node_config_is_the_packaged_file_and_is_valid(self) -> None:
-        page = (TOP / "docs/configuration.md").read_text(encoding="utf-8")
+        page = (TOP / "docs/reference/packages.md").read_text(encoding="utf-8")
         sample = page.split("<!-- oklog.yaml -->\n```yaml\n")[1].split("```")[0]
         self.assertEqual(sample, (TOP / "scripts/package.d/oklog.yaml").read_text(encoding="utf-8"))
         sample = re.sub("/(etc|var/lib)/oklog/", self.where + "/", sample)
@@ -141,6 +141,12 @@ class Configs(oklog.Case):
         for text, code in ((sample, 0), (everything, 0), (misspelt, 2)):
             done = oklog.run("ingeststore", "-config", self.private_file("oklog.yaml", text), "-config.check")
             self.assertEqual(done.returncode, code, text + done.stderr.decode())
+
+    def test_the_node_settings_in_the_guide_are_valid(self) -> None:
+        page = (TOP / "docs/configuration.md").read_text(encoding="utf-8")
+        settings = page.split("<!-- node settings -->\n```yaml\n")[1].split("```")[0]
+        done = oklog.run("ingeststore", "-config", self.private_file("oklog.yaml", settings), "-config.check")
+        self.assertEqual(done.returncode, 0, done.stderr.decode())
 
 
 class Receiver:
@@ -220,7 +226,7 @@ class WithANode(Shown):
     def test_the_first_steps_in_the_readme_work(self) -> None:
         touch, start = self.block("README.md", "first steps")
         append, search = self.block("README.md", "first search")
-        tail, send, alert = self.block("README.md", "more steps")
+        tail, send = self.block("README.md", "more steps")
         agent, = re.findall("`(oklog forward .*?)`", (TOP / "README.md").read_text(encoding="utf-8"))
         self.prints(touch)
         file = self.where + "/addresses"
@@ -246,10 +252,37 @@ class WithANode(Shown):
         running.terminate()
         self.assertEqual(running.wait(oklog.PATIENCE), 0)
 
+    def test_the_everyday_tasks_in_the_readme_do_what_their_comments_say(self) -> None:
+        tasks = [line.split("  #")[0] for line in self.block("README.md", "everyday tasks")]
+        search, count, per_minute, top, percentile, slowest, follow, alert, retention, erase, status = tasks
+        lines = ["level=error path=/pay status=504 took=3s user=1042 msg=Timeout",
+                 "level=info path=/healthz status=200 took=900ms msg=timeout",
+                 'level=fatal path=/pay status=500 took=5ms user=7 msg="Connection refused"']
+        self.n.forward("".join(line + "\n" for line in lines).encode(), "-label", "service=shop")
+        self.n.forward(b"timeout and panic\n", "-label", "service=mail")
+        self.assertEqual(self.prints(search), lines[0] + "\n")
+        self.assertEqual(self.prints(count), "2\n")
+        minutes = [int(row.split("\t")[1]) for row in self.prints(per_minute).splitlines()]
+        self.assertEqual(sum(minutes), 2)
+        self.assertIn(len(minutes), (60, 61))
+        self.assertEqual(self.prints(top), "/pay\t2\n")
+        self.assertIn("/pay\t3\n/healthz\t0.9\n", self.prints(percentile))
+        self.assertEqual(self.prints(slowest).splitlines(), lines)
+
+        followed = pathlib.Path(self.write("followed", ""))
+        self.shell(follow + " >followed")
+        oklog.until(lambda: followed.read_text(encoding="ascii").splitlines() == [lines[0], lines[2]], "the stored errors")
+        self.n.forward(b"level=info msg=fine\nlevel=error msg=new\n")
+        oklog.until(lambda: followed.read_text(encoding="ascii").splitlines()[2:] == ["level=error msg=new"], "the new error")
+
         hook = Receiver()
         self.addCleanup(hook.close)
         self.prints(alert.replace("https://chat.example", "http://" + hook.address))
-        self.assertIn("errors", self.prints("oklog alert list"))
+        self.assertRegex(self.prints("oklog alert list"), "errors .* more than 10 in 5m")
+        self.assertIn("audit will be kept for 90d", self.prints(retention))
+        self.prints(erase + " -yes")
+        self.assertEqual(self.n.lines("-where", "user"), lines[2].encode() + b"\n")
+        oklog.until(lambda: self.shell(status).communicate()[0].startswith("OK"), "a healthy status")
 
     def test_the_readme_finds_the_errors_in_the_logs_of_an_ordinary_server(self) -> None:
         """The agent sees a private /var/log and no journal. A namespace makes it root, so it needs no sudo."""
