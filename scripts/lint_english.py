@@ -6,7 +6,7 @@
 It skips code blocks, text in backticks and link targets, so put a phrase in backticks if you must quote it.
 
 It also checks that the README and the manual name no old version of oklog, even in code, except where MAY_NAME_OLD_VERSIONS
-allows it."""
+allows it, and that each release's notes in CHANGELOG.md have the required sections and stay within their limits."""
 import pathlib
 import re
 import sys
@@ -56,6 +56,12 @@ PACKAGED = ("scripts/package.d/*.yaml", "scripts/package.d/*.service", "scripts/
             "scripts/package.d/chart/values.yaml", "scripts/package.d/chart/templates/*")
 SOURCE_SUFFIXES = (".cc", ".h", ".ts", ".tsx")
 
+# Each release's notes begin with these sections. Only the first of them counts towards the limit on words.
+FIRST_SECTIONS = ("Highlights of {}", "What you must do for {}", "Changes in behaviour in {}")
+HIGHLIGHTS_MAX = 5
+NOTES_WORDS_MAX = 1200
+RELEASES_WITHOUT_WORD_LIMIT = ("0.4.0",)
+
 CODE_BLOCK = re.compile(r"^ *```.*?^ *```", re.S | re.M)
 STRING = r'"(?:[^"\\\n]|\\.)*"'
 CPP_TOKEN = re.compile(rf"""R"([^(\s]*)\((?P<raw>(?s:.*?))\)\1"|(?P<strings>{STRING}(?:\s*{STRING})*)"""
@@ -96,8 +102,34 @@ def old_versions(name: str, text: str) -> Iterator[str]:
         yield f'{name}:{line}: "{found.group(0)}": describe old versions in docs/upgrading.md'
 
 
+def sections(text: str, marker: str) -> list[tuple[str, str]]:
+    """Returns the title and the text of each section whose heading begins with `marker`, such as "##"."""
+    parts = re.split(rf"^{marker} (.*)$", text, flags=re.M)
+    return list(zip(parts[1::2], parts[2::2]))
+
+
+def release_notes(changelog: str) -> Iterator[str]:
+    for version, notes in sections(changelog, "##"):
+        where = f"CHANGELOG.md: the notes for {version}"
+        expected = [title.format(version) for title in FIRST_SECTIONS]
+        found = sections(notes, "###")
+        if not notes.lstrip().startswith("### ") or [title for title, _ in found[:len(expected)]] != expected:
+            yield f"{where} must begin with these sections: {', '.join(expected)}"
+            continue
+        highlights = len(re.findall(r"^ *(?:[*-]|\d+\.) ", found[0][1], re.M))
+        if highlights > HIGHLIGHTS_MAX:
+            yield f"{where} have {highlights} highlights, but the limit is {HIGHLIGHTS_MAX}"
+        # Words are counted as by `wc -w`, including the headings.
+        words = sum(len(f"### {title} {text}".split()) for title, text in [found[0], *found[len(expected):]])
+        if words > NOTES_WORDS_MAX and version not in RELEASES_WITHOUT_WORD_LIMIT:
+            yield (f"{where} have {words} words apart from the upgrade steps and the changes in behaviour, but the limit is "
+                   f"{NOTES_WORDS_MAX}. Move details to docs/reference")
+
+
 def complaints(name: str, text: str) -> Iterator[str]:
     yield from old_versions(name, text)
+    if name == "CHANGELOG.md":
+        yield from release_notes(text)
     for first_line, passage in passages(name, text):
         prose = without_code(KEPT.sub("_", passage) if name.endswith(SOURCE_SUFFIXES) else passage)
         for rule in RULES:
@@ -136,8 +168,23 @@ def check_the_lint_itself() -> None:
     assert not list(complaints("docs/a.md", "0.8.0, 0.50.0, 10.1.0, 10.0.1.0/24 and 0.1.0.7"))
 
 
+def check_the_limits_on_release_notes() -> None:
+    def problems(text: str) -> str:
+        return "\n".join(complaints("CHANGELOG.md", f"## 1.0.0\n\n{text}"))
+
+    highlights, steps, changes = (f"### {title.format('1.0.0')}\n" for title in FIRST_SECTIONS)
+    long_text = "word " * NOTES_WORDS_MAX + "\n"
+    assert not problems(highlights + "* One\n" * 5 + steps + long_text + changes + "#### Lines\n" + long_text)
+    assert "6 highlights" in problems(highlights + "* One\n" * 6 + steps + changes)
+    assert "1204 words" in problems(highlights + long_text + steps + changes)
+    assert "1206 words" in problems(highlights + steps + changes + "### Speed\n" + long_text)
+    for start in (steps + highlights, highlights, "An introduction.\n" + highlights + steps):
+        assert "must begin with" in problems(start + changes)
+
+
 def main() -> int:
     check_the_lint_itself()
+    check_the_limits_on_release_notes()
     files = [pathlib.Path(name).resolve() for name in sys.argv[1:]] or checked_files()
     found = [complaint for path in files
              for complaint in complaints(str(path.relative_to(TOP)), path.read_text(encoding="utf-8", errors="replace"))]
