@@ -375,7 +375,6 @@ env::awaitable<result<>> process::impl::start() {
   for (const auto& f : *features_) f->start(loops_);
   add_routes();
   delay_queries_until_caught_up(env_, *documents_, routes_);
-  refuse_misdirected_requests(env_, members_, keys_, routes_);
   // A proxy sends a person's groups three times: in the token, in its own cookie, and in a header.
   if (!config_.oidc.issuer.empty()) limits_.head_bytes = access::authorization_bytes_max;
   server_ = std::make_unique<http::server>(env_, *api_, routes_, limits_, http_metrics_,
@@ -742,6 +741,7 @@ void process::impl::add_routes() {
     api::add_cluster_route(routes_, "/store/_clusterstate", who);
     api::add_page_routes(routes_);
   }
+  refuse_misdirected_requests(env_, members_, keys_, routes_);
 }
 
 ulid process::impl::self_id() const {

@@ -131,7 +131,7 @@ TEST_CASE("K83: only a member or its replacement is joined at a remembered addre
       {.description = "a new node", .joins = false},
       {.description = "another cluster", .joins = false, .cluster = 8},
       {.description = "another cluster's namesake", .joins = false, .name = "n3", .cluster = 8},
-      {.description = "a new cluster's namesake", .joins = false, .name = "n3", .has_company = true},
+      {.description = "a namesake with peers", .joins = false, .name = "n3", .has_company = true},
       {.description = "the member itself", .joins = true, .id = 3},
       {.description = "a node with the cluster's ID", .joins = true, .cluster = 7},
       {.description = "a new node with the member's name", .joins = true, .name = "n3"},

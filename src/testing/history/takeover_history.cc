@@ -222,7 +222,8 @@ void takeover_history::use(deployment& d, const node_container& node) {
   if (d.rules_saved == d.rules_planned) return;
   const json rule{
       {"question", "q=line"}, {"from", "1970-01-01T00:00:00Z"}, {"to", "http://hook/" + d.name}};
-  auto request = api::post_request("/documents/transfer/" + d.rule_name(d.rules_saved), rule.dump());
+  const std::string path = "/documents/transfer/" + d.rule_name(d.rules_saved);
+  auto request = api::post_request(path, rule.dump());
   request.method = http::method::put;
   request.headers.push_back({"If-None-Match", "*"});
   const unsigned status = ask(node, std::move(request)).status;
