@@ -95,6 +95,18 @@ TEST_CASE(
              Catch::Contains("no running node has the list"));
 }
 
+TEST_CASE("list: a node logs the disk error if it cannot save a list of values", "[node]") {
+  list_cluster c(1);
+  c.start_cluster();
+  c.host(0).stored().fail_syncs(true);
+  const list_ptr list = list_of_lines("alpha\n");
+  CHECK_FALSE(c.put(0, list));
+  CHECK(std::ranges::any_of(c.host(0).log(), [](const auto& line) {
+    return line.text.find("cannot write a file") != std::string::npos &&
+           line.text.find("injected failure") != std::string::npos;
+  }));
+}
+
 TEST_CASE("E5: a query with a list of values does not count erased lines", "[node]") {
   list_cluster c(2);
   c.start_cluster();

@@ -18,6 +18,13 @@ result<> remove_if_present(env::filesystem& fs, const std::string& path) {
   return removed;
 }
 
+// Callers pass a disk error on to a client or another node, so this node must log it here.
+void log_hashed_file_error(const env::environment& env, std::string_view message,
+                           const std::string& path, const error& failure) {
+  if (failure.code == errc::cancelled) return;
+  env.log.error(message, {{"path", path}, {"err", failure.what}});
+}
+
 }  // namespace
 
 // An exclusive lock on one file. Create it immediately after wait_until_free() succeeds.
@@ -111,6 +118,7 @@ env::awaitable<result<>> hashed_files::write(const std::string& name, const std:
   };
   const auto written = co_await env::offload(env_.loop, publish);
   if (!written) {
+    log_hashed_file_error(env_, "cannot write a file", path_of(name), written.error());
     bytes_ -= bytes.size();
     co_return written;
   }
@@ -146,6 +154,9 @@ env::awaitable<result<std::string>> hashed_files::read(std::string name) {
     return bytes;
   };
   auto bytes = co_await env::offload(env_.loop, load);
+  if (!bytes && bytes.error().code == errc::io) {
+    log_hashed_file_error(env_, "cannot read a file", path_of(name), bytes.error());
+  }
   if (bytes || busy_.contains(name)) co_return std::move(bytes);
   if (bytes.error().code == errc::not_found) forget(name);
   if (bytes.error().code == errc::corruption) co_await set_aside(name);
@@ -162,6 +173,7 @@ env::awaitable<void> hashed_files::set_aside(std::string name) {
   const auto moved = co_await env::offload(env_.loop, rename);
   env_.log.error("a file does not match its hash; it will be fetched from another node",
                  {{"path", path}, {"set_aside", moved.has_value()}});
+  if (!moved) log_hashed_file_error(env_, "cannot rename a damaged file", path, moved.error());
 }
 
 void hashed_files::forget(const std::string& name) {
@@ -180,7 +192,11 @@ env::awaitable<result<>> hashed_files::remove(std::string name) {
     TRY(remove_if_present(env_.fs, path_of(name) + hashed_damaged_suffix));
     return env_.fs.sync_dir(dir_);
   };
-  CO_TRY(co_await env::offload(env_.loop, unlink));
+  const auto removed = co_await env::offload(env_.loop, unlink);
+  if (!removed) {
+    log_hashed_file_error(env_, "cannot delete a file", path_of(name), removed.error());
+    co_return removed;
+  }
   forget(name);
   damaged_.erase(name);
   co_return result<>{};
