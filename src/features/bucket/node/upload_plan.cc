@@ -16,6 +16,18 @@ void add_to_backlog(upload_backlog& backlog, const catalogue_partition& p, bool 
   if (overdue) ++backlog.overdue;
 }
 
+// Returns true if the manifests say that the object, or its whole day, has expired.
+bool is_listed_as_expired(const bucket::index& index, const bucket::object_name& name) {
+  const bucket::contents_ptr known = index.current();
+  const bucket::stored_cluster* own = known ? known->cluster(index.cluster()) : nullptr;
+  if (own == nullptr) return false;
+  const std::uint64_t number = bucket::day_of(name.where.window);
+  const bucket::day_ptr day = own->day(number);
+  const bucket::manifest_entry* entry = day ? day->entry(name) : nullptr;
+  if (entry != nullptr) return entry->state == bucket::object_state::expired;
+  return number < own->origin().expired_before;
+}
+
 }  // namespace
 
 upload_work upload_plan::next_work() {
@@ -72,7 +84,12 @@ upload_plan::urgency upload_plan::urgency_of(const catalogue_partition& p) const
   const keep_time keep = keep_time_of(p.topics, log.rules());
   if (keep.bucket == duration::zero()) return urgency::none;
   // Skip a partition that is so old that it would expire from the bucket immediately (rule B10).
-  const wall_time old_by = std::min(log.old_by(), context_.client.clock().value_or(wall_time{}));
+  // While this store distrusts its clock, it accepts another store's decision that the object has
+  // expired. It would otherwise keep uploading an object that the others keep deleting.
+  const bool follows_others =
+      log.old_by() == wall_time{} && is_listed_as_expired(context_.index, ledger_.name_of(p));
+  wall_time old_by = context_.client.clock().value_or(wall_time{});
+  if (!follows_others) old_by = std::min(old_by, log.old_by());
   if (old_by - end >= keep.longest()) return urgency::none;
   const bool old = age >= keep.disk - times.hold * holds_before_age;
   return old || ledger_.is_asked_for(p.where) ? urgency::about_to_go : urgency::normal;

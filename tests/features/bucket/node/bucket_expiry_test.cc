@@ -87,6 +87,30 @@ TEST_CASE("B10 history 27: no objects are deleted just because one clock is a ye
   CHECK(c.keys("days/").size() < manifests + 5);
 }
 
+TEST_CASE("B10: a store that distrusts its clock does not upload an expired object again",
+          "[node]") {
+  manifest_cluster c(2);
+  c.keep_in_bucket(52h);
+  c.start_cluster();
+  const std::uint64_t window = c.hour() - 45;
+  c.send_hour(0, window, 10);
+  c.send_hour(0, c.hour() - 1, 10);
+  REQUIRE(c.soon([&] { return !c.keys(c.list_of(window)).empty(); }));
+  // After a restart, the store cannot tell that its clock has been corrected.
+  c.host(1).step_wall_clock(2h);
+  c.world.run_for(2min);
+  REQUIRE(c.stop(1) == 0);
+  c.host(1).step_wall_clock(-2h);
+  REQUIRE(c.start(1));
+  c.idle(4h, 6);
+  c.idle(6h, 10);
+  REQUIRE(c.hours_on_disk(1).contains(window));
+  const std::size_t uploads = c.requests("PUT", c.object_of(window));
+  c.world.run_for(6 * c.hold);
+  CHECK(c.requests("PUT", c.object_of(window)) == uploads);
+  CHECK(c.keys(c.object_of(window)).empty());
+}
+
 TEST_CASE(
     "B10: objects still expire on time after the S3 server's clock was temporarily set to the "
     "future",
