@@ -398,7 +398,10 @@ std::string disk_judge::only_in_site(const std::string& site) {
     for (const auto& record : h->copies) {
       const auto has = [&record](const holdings* o) { return o->copies.contains(record.first); };
       if (std::ranges::any_of(outside, has) || expired_somewhere(record.first)) continue;
-      if (left_for_bucket_.contains(record.first) && objects_.has_listed(record.first)) continue;
+      // A store whose retention is paused keeps lines that the others have left to the bucket.
+      const bool has_left =
+          left_for_bucket_.contains(record.first) || may_leave_for_bucket(record.first);
+      if (has_left && objects_.has_listed(record.first)) continue;
       return "only " + site + " has " + format(record.first);
     }
   }
