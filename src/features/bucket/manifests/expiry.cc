@@ -107,4 +107,12 @@ std::uint64_t expiry::first_kept_day(const ulid& cluster, wall_time now) const {
   return before > 0 ? day_of(static_cast<std::uint64_t>(before) / window_ms) : 0;
 }
 
+std::vector<std::string> expiry::topics_with_rules() const {
+  std::vector<std::string> topics;
+  for (const object_times& ours : ours_) {
+    for (const auto& [topic, time] : ours.topics) topics.push_back(topic);
+  }
+  return topics;
+}
+
 }  // namespace oklog::bucket

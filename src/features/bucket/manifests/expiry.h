@@ -44,6 +44,8 @@ class expiry {
   bool is_past(const stored_object& object, wall_time now) const;
   // Returns the first day on which the cluster may still have an unexpired object.
   std::uint64_t first_kept_day(const ulid& cluster, wall_time now) const;
+  // Returns the topics that have a period of their own in this cluster, possibly with duplicates.
+  std::vector<std::string> topics_with_rules() const;
 
  private:
   duration time_of(const ulid& cluster, std::string_view topic) const;

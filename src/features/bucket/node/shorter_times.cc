@@ -30,9 +30,7 @@ std::string topic_to_restore(const bucket::stored_object& object, const bucket::
   const bool by_default = time_of_topic(before, object.cluster, "") == kept;
   // An object that is in no manifest yet is assumed to contain every topic.
   std::vector<std::string> topics = object.topics;
-  if (topics.empty()) {
-    for (const auto& [topic, rule] : rules.topics()) topics.push_back(topic);
-  }
+  if (topics.empty()) topics = before.topics_with_rules();
   for (const std::string& topic : topics) {
     if (time_of_topic(before, object.cluster, topic) != kept) continue;
     if (rules.topics().contains(topic) || !by_default) return topic;

@@ -142,6 +142,19 @@ TEST_CASE(
   CHECK(c.get(0, "/store/query?from=300h&topic=audit&count=1") == "10\n");
 }
 
+TEST_CASE("B10: the warning about a removed rule names its topic before its objects are listed",
+          "[node]") {
+  keep_cluster c(1, true);
+  c.start_cluster();
+  REQUIRE(c.set(0, "topic=audit&disk=2d&bucket=2y").status == 200);
+  c.skip(12h);
+  c.send_hour(0, c.hour() - 5, 10, "line", "audit");
+  REQUIRE(c.soon([&] { return !c.keys("hours/").empty(); }));
+  REQUIRE(c.ask(0, http::method::del, "/-/keep?topic=audit").status == 200);
+  REQUIRE(c.soon([&] { return c.says(0, "and 0 objects will be permanently deleted"); }, 15min));
+  CHECK_THAT(c.warnings(0), Catch::Contains("run `oklog keep audit -disk 2d -bucket 2y`"));
+}
+
 TEST_CASE(
     "K34: when a flood of lines reaches the size limit, a small topic with its own retention rule "
     "is not deleted",
