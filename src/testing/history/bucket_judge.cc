@@ -394,6 +394,10 @@ bool bucket_judge::has_damage() const {
   return !damaged_.empty();
 }
 
+bool bucket_judge::is_damaged(const std::string& key) const {
+  return damaged_.contains(key_prefix + key);
+}
+
 bool bucket_judge::has_damaged_copy(const ulid& record) const {
   return std::ranges::any_of(damaged_, [&](const std::string& key) {
     const auto at = objects_.find(key);

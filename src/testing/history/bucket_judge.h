@@ -53,6 +53,8 @@ class bucket_judge {
   std::string vanished_object(const std::function<bool(const ulid&)>& on_no_disk);
   // Returns true if the bucket still contains an object with a flipped bit.
   bool has_damage() const;
+  // Returns true if this object has a flipped bit. The key does not include the configured prefix.
+  bool is_damaged(const std::string& key) const;
   bool has_damaged_copy(const ulid& record) const;
   // Simulates an operator who deletes the damaged objects that the message `named_in` mentions.
   void delete_damaged(const std::string& named_in);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "testing/history/bucket_judge.h"
 #include "testing/history/quiet.h"
 
 namespace oklog::history {
@@ -92,14 +93,18 @@ bool status_reader::is_caused_by_setup(const api::status_problem& problem) const
   const plan& settings = parts_.settings;
   const std::string& code = problem.code;
   if (code == "tokens_unencrypted") return settings.closed;  // Simulated clients do not use TLS.
-  // The lines of a damaged block are lost, and no command accepts that loss.
-  if (code == "bucket_reads_failing" && problem.text.find("does not match") != code.npos) {
-    return settings.has(fault::bucket_loses);
-  }
+  const auto value_of = [&problem](const std::string& name) {
+    const auto at = problem.values.find(name);
+    return at == problem.values.end() ? std::string() : at->second;
+  };
+  // A damaged object stays in the bucket until an operator deletes it, and no command does that.
+  if (code == "bucket_reads_failing") return parts_.objects.is_damaged(value_of("key"));
   if (code == "factors_differ") return settings.factors_differ;
   if (code == "drained") return parts_.convergence.has_drained_store();
   // These announce a shorter retention period that an admin has asked for, until it takes effect.
-  if (code.starts_with("keep_deletes_objects")) return settings.has(fault::rules);
+  if (code.starts_with("keep_deletes_objects")) {
+    return settings.has(fault::rules) || (settings.changes_rules && value_of("topic") == "unused");
+  }
   if (code == "clock_jumped") return settings.has(fault::clock_ahead);
   const bool is_about_clock = code == "clock_ahead" || code == "clock_behind" ||
                               (code == "not_ready" && problem.text.find("clock") != code.npos);
