@@ -73,10 +73,12 @@ class status_oracle::state {
                                        std::function<std::string()> describe,
                                        duration ends_within = {});
   std::string describe_queue(std::size_t node) const;
+  std::string describe_lost_object();
   env::awaitable<std::string> find_problem();
   duration now() const { return parts.world.elapsed(); }
 
   std::map<std::string, lasting_condition> conditions_;
+  std::map<std::string, wall_time> objects_lost_at_;
 };
 
 env::awaitable<void> status_oracle::state::watch() {
@@ -153,16 +155,26 @@ std::string status_oracle::state::describe_queue(std::size_t node) const {
          std::to_string(parts.nodes.starts(node)) + ")";
 }
 
+// Stores list the last three days at every refresh, but older days only once per timing::day().
+std::string status_oracle::state::describe_lost_object() {
+  const auto is_last_copy = [this](const ulid& id) { return parts.disks.only_in_bucket(id); };
+  const std::string key = accepts_losses ? "" : parts.objects.vanished_object(is_last_copy);
+  if (key.empty()) return "";
+  const wall_time time = parts.nodes.now();
+  const wall_time lost_at = objects_lost_at_.try_emplace(key, time).first->second;
+  const auto name = bucket::parse_object_key(key.substr(key.find('/') + 1)).value();
+  const auto today = std::chrono::floor<std::chrono::days>(time);
+  const bool is_recent = bucket::start_of_window(name.where.window) >= today - 48h;
+  if (!is_recent && time - lost_at < parts.settings.settings.st.bucket.timing.day()) return "";
+  return "the object " + key + " has been lost";
+}
+
 env::awaitable<void> status_oracle::state::check_lines() {
   const std::function<std::string()> lost_line = [this] {
     const std::string line = parts.disks.lost_line();
     return line.empty() ? "" : "the line \"" + line + "\" has been lost";
   };
-  const std::function<std::string()> lost_object = [this] {
-    const auto is_last_copy = [this](const ulid& id) { return parts.disks.only_in_bucket(id); };
-    const std::string key = accepts_losses ? "" : parts.objects.vanished_object(is_last_copy);
-    return key.empty() ? "" : "the object " + key + " has been lost";
-  };
+  const std::function<std::string()> lost_object = [this] { return describe_lost_object(); };
   co_await check_condition("lost lines", loss_reported_within, lost_line);
   co_await check_condition("lost objects", loss_reported_within, lost_object);
   for (std::size_t node = 0; node < parts.nodes.size(); ++node) {
