@@ -34,7 +34,9 @@ void status_operator::heal() {
 std::set<std::string> status_operator::commands_run_for(const std::string& id) const {
   std::set<std::string> commands;
   for (const auto& [command, state] : remedies_) {
-    if (state.succeeded && command.ends_with(id)) commands.insert(command);
+    // Cancelling an earlier drain of the node is not a step towards its removal.
+    const bool removes = command.starts_with("oklog forget") && command.ends_with(id);
+    if (state.succeeded && removes) commands.insert(command);
   }
   return commands;
 }
