@@ -274,6 +274,21 @@ class Following(oklog.Case):
         said = p.stderr.read().decode()
         self.assertEqual(said.count("Reconnecting"), 3, said)
         self.assertEqual(said.count("following new lines again"), 3, said)
+        self.assertNotIn("a different node", said)
+
+    def test_it_warns_if_an_unrelated_node_takes_the_address(self):
+        address = oklog.free_address()
+        n = self.node(*oklog.QUICK, "-api", address).start()
+        p, lines = self.follow(n, "-q", "line")
+        oklog.until(lambda: n.metric("oklog_store_streams") == 1, "the stream")
+        n.forward(b"our line\n")
+        oklog.until(lambda: lines, "the first line")
+        n.kill()
+        stranger = self.node(*oklog.QUICK, "-api", address, name="stranger").start()
+        stranger.forward(b"their line\n")
+        oklog.until(lambda: b"their line\n" in lines, "the other node's line")
+        p.terminate()
+        self.assertEqual(p.stderr.read().decode().count("may come from another cluster"), 1)
 
     def test_a_break_in_what_is_stored_loses_nothing_either(self):
         n = self.node(*oklog.QUICK, "-api", oklog.free_address()).start()

@@ -10,6 +10,7 @@
 #include "cmd/oklog/query/refusal.h"
 #include "cmd/oklog/query/seen_records.h"
 #include "cmd/oklog/query/stream_status.h"
+#include "oklog/api/call.h"
 #include "oklog/base/backoff.h"
 #include "oklog/env/renewing_caller.h"
 #include "oklog/env/task_group.h"
@@ -39,6 +40,26 @@ class store_clock {
   const env::clock& clock_;
   wall_time said_;
   boot_time at_;
+};
+
+// Remembers who sent the last stream. Older nodes do not say, and a new node has no cluster ID yet.
+class stream_sender {
+ public:
+  // Returns true if this response comes from another node that is not known to be in that cluster.
+  bool is_replaced_by(const http::client_response& r) {
+    const std::string node(r.header(api::node_header).value_or(""));
+    const std::string cluster(r.header("X-Oklog-Cluster").value_or(""));
+    if (node.empty()) return false;
+    const bool is_other_node = !node_.empty() && node != node_;
+    const bool is_same_cluster = !cluster.empty() && cluster == cluster_;
+    node_ = node;
+    cluster_ = cluster;
+    return is_other_node && !is_same_cluster;
+  }
+
+ private:
+  std::string node_;
+  std::string cluster_;
 };
 
 ulid id_of(std::string_view record) {
@@ -82,7 +103,7 @@ env::awaitable<stream_end> read_stream(http::client_response& r, answer_printer&
 env::awaitable<stream_end> one_stream(query_session& s, const seen_records& seen,
                                       store_clock& clock, answer_printer& to, stream_status& said,
                                       const std::optional<std::uint64_t>& left, bool& broken,
-                                      bool& untold) {
+                                      bool& untold, stream_sender& sender) {
   http::client client(s.env, stream_limits());
   auto answer = co_await client.get(url_of(s, seen.begin()));
   if (!answer) co_return stream_end{std::nullopt, stream_failure(answer.error())};
@@ -95,6 +116,11 @@ env::awaitable<stream_end> one_stream(query_session& s, const seen_records& seen
   if (!unknown.empty()) co_return stream_end{complain(unknown), {}};
   if (broken) (void)complain("reconnected, and following new lines again");
   broken = false;
+  if (sender.is_replaced_by(*answer)) {
+    (void)complain(
+        "a different node now responds at this address, so the following lines may come from "
+        "another cluster");
+  }
   if (std::exchange(untold, false)) say_coverage(promised_by(*answer));
   if (seen.may_repeat()) {
     (void)complain("lines since " + format_ulid_time(seen.begin()) +
@@ -188,9 +214,11 @@ env::awaitable<int> follow(query_session& s) {
   }
   backoff wait;
   bool broken = false;
+  stream_sender sender;
   while (true) {
     const boot_time begun = s.env.clock.boot();
-    const stream_end end = co_await one_stream(s, seen, clock, to, said, left, broken, goes_on);
+    const stream_end end =
+        co_await one_stream(s, seen, clock, to, said, left, broken, goes_on, sender);
     if (end.code) co_return *end.code;
     if (!end.token_expired && !std::exchange(broken, true)) {
       (void)complain("the connection was lost: " + end.why + ". Reconnecting");

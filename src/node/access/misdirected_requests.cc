@@ -1,5 +1,6 @@
 #include "node/access/misdirected_requests.h"
 
+#include "oklog/api/call.h"
 #include "oklog/base/text.h"
 
 namespace oklog::node {
@@ -33,6 +34,13 @@ env::awaitable<result<>> refuse_as_misdirected() {
   co_return fail(errc::unavailable, "a different node is running at that address");
 }
 
+// Commands name no recipient, so they use these headers to notice another node when they reconnect.
+void name_responder(const cluster::member& self, http::responder& out) {
+  out.set(api::node_header, format(self.id));
+  const ulid cluster = identity_of(self.data).cluster;
+  if (cluster != ulid{}) out.set("X-Oklog-Cluster", format(cluster));
+}
+
 }  // namespace
 
 env::proof_header name_recipients(const membership& members, const cluster::member& peer) {
@@ -51,6 +59,7 @@ void refuse_misdirected_requests(env::environment env, const membership& members
     route.handle = [env, &members, &keys, handle = std::move(route.handle)](const http::request& r,
                                                                             http::responder& out) {
       if (is_misdirected(r, members, keys, env.clock.now())) return refuse_as_misdirected();
+      if (r.path == "/store/stream") name_responder(members.self(), out);
       return handle(r, out);
     };
   }
