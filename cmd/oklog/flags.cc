@@ -48,7 +48,7 @@ std::string env_name(const std::string& verb, const std::string& flag, bool own)
   std::string s = "OKLOG_";
   for (const char c : twice ? verb + "." + flag : flag) {
     const bool letter = c >= 'a' && c <= 'z';
-    s += letter ? static_cast<char>(c - 'a' + 'A') : (c == '.' || c == '-') ? '_' : c;
+    s += letter ? static_cast<char>(c - 'a' + 'A') : (c == '.' || c == '-' || c == ' ') ? '_' : c;
   }
   return s;
 }

@@ -49,4 +49,8 @@ int run_token(const std::vector<std::string>& args);
 int run_verify(const std::vector<std::string>& args);
 int run_backup(const std::vector<std::string>& args);
 
+// Returns the index of the first argument that is neither a flag of `oklog output run` nor its
+// value, or args.size() if there is none.
+std::size_t first_word_of_transfer(const std::vector<std::string>& args);
+
 }  // namespace oklog::cmd

@@ -260,7 +260,7 @@ constexpr route_entry for_operators[] = {
      "Estimates how much space would be saved or needed if a topic's retention rule were set or "
      "removed. It changes nothing."},
     {put | del, "/-/keep", admin, every_node, "topic disk bucket anyway",
-     "Sets or removes a topic's retention rule, as `oklog keep` does."},
+     "Sets or removes a topic's retention rule, as `oklog retention` does."},
     {get, "/-/config/sets", read, every_node, "",
      "Lists the configuration set that owns each object, for `oklog config apply -prune`."},
     {put, "/-/config/sets", save, every_node, "set",

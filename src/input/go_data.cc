@@ -130,7 +130,7 @@ class go_data final : public go_data_input {
     if (old_ > 0) {
       out += "; " + std::to_string(old_) +
              " were skipped because they are older than the cluster's retention period (see `oklog "
-             "keep` and -store.segment-retain)";
+             "retention` and -store.segment-retain)";
     }
     if (broken_ > 0) out += "; " + std::to_string(broken_) + " could not be read";
     return out;

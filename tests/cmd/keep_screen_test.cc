@@ -1,4 +1,4 @@
-// Tests the output of `oklog keep`, and the bucket section of `oklog status`.
+// Tests the output of `oklog retention`, and the bucket section of `oklog status`.
 #include "cmd/oklog/keep/keep_screen.h"
 
 #include <algorithm>
@@ -68,7 +68,7 @@ Topics without a rule are kept for 7d on disk and 1y in the bucket (-store.segme
 These topics use 100 GB in s3://logs/prod, which costs $2.30 a month at list prices.
 debug: 1d retention on disk takes effect in 57m; its lines will be removed from the bucket in 1d. To
 cancel this change, run:
-  oklog keep debug -remove
+  oklog retention debug -remove
 )");
 }
 

@@ -48,7 +48,7 @@ class WithoutNode(oklog.Case):
 
     def test_no_arguments_and_unknown_commands_are_wrong_usage(self):
         self.says(2, r"(?s)\Aoklog collects, stores and searches logs.*\nUSAGE\n  oklog <command> \[flags\]\n")
-        self.says(2, r"\Aoklog: unknown command \"bogus\"; to search your logs, run \"oklog query WORD\"\nRun 'oklog help'",
+        self.says(2, r"\Aoklog: unknown command \"bogus\"; to search your logs, run \"oklog query WORD\"\nRun 'oklog help -all'",
                   "bogus")
         self.says(2, r'\Aoklog: unknown command "-bogus"; the command comes first', "-bogus")
         self.says(2, r'unknown command "bogus"', "help", "bogus")
@@ -59,8 +59,9 @@ class WithoutNode(oklog.Case):
         for args in (["help"], ["-h"], ["--help"], ["-help"]):
             done = oklog.run(*args)
             self.assertEqual((done.returncode, done.stderr), (0, b""), args)
+            every = oklog.run(*args, "-all").stdout.decode()
             for mode in MODES:
-                self.assertRegex(done.stdout.decode(), rf"(?m)^  {mode}\b")
+                self.assertRegex(every if mode in ("stream", "testsvc", "segment") else done.stdout.decode(), rf"(?m)^  {mode}\b")
         for args in (["--version"], ["-version"], ["version"]):
             done = oklog.run(*args)
             self.assertEqual(done.returncode, 0)
@@ -69,7 +70,7 @@ class WithoutNode(oklog.Case):
                              r"OpenSSL \d+\.\d+\.\d+\n\Z")
 
     def test_every_command_shows_examples(self):
-        commands = re.findall(r"(?m)^  ([a-z]+) ", oklog.run("help").stdout.decode().split("START HERE")[1])
+        commands = re.findall(r"(?m)^  ([a-z]+) ", oklog.run("help", "-all").stdout.decode().split("START HERE")[1])
         self.assertGreaterEqual(len(commands), 18)
         for command in commands:
             self.assertRegex(oklog.run("help", command).stdout.decode(), r"\AEXAMPLES\n  \S", command)

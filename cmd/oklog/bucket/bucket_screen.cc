@@ -102,7 +102,7 @@ std::string adoption_text(const api::bucket_report& report, const ulid& old) {
   if (is_former) return text + "The adopted lines follow this cluster's retention periods.\n";
   return text + wrapped(
                     "The adopted lines keep their original retention periods, but those periods do "
-                    "not apply to new lines. Add the old cluster's `oklog keep` rules again, "
+                    "not apply to new lines. Add the old cluster's `oklog retention` rules again, "
                     "unless you restored them from a backup.");
 }
 

@@ -54,7 +54,7 @@ result<> check_not_state(const yaml_node& object) {
       return yaml_mistake(entry.key,
                           key +
                               ": this is runtime state and cannot be set in a file. Change it with "
-                              "`oklog alert`, `oklog standing` or `oklog agents`.");
+                              "`oklog alert`, `oklog output` or `oklog agents`.");
     }
   }
   return {};

@@ -1,4 +1,4 @@
-// `oklog keep` shows or sets each topic's retention period on disk and in the bucket.
+// `oklog retention` shows or sets each topic's retention period on disk and in the bucket.
 #include <algorithm>
 #include <array>
 
@@ -53,7 +53,7 @@ env::awaitable<result<std::string>> ask_about_keeping(env::environment env,
 }
 
 int say_keep_failure(const error& why) {
-  return say("keep", why.what, why.code == errc::invalid ? exit_failed : exit_error);
+  return say("retention", why.what, why.code == errc::invalid ? exit_failed : exit_error);
 }
 
 env::awaitable<result<api::keep_list>> ask_keep_list(env::environment env, std::string base) {
@@ -84,7 +84,7 @@ env::awaitable<int> list_kept(env::environment env, std::string base, keep_optio
     std::erase_if(list->topics, [&o](const auto& t) { return t.topic != o.topics.front(); });
     if (list->topics.empty()) {
       const std::string reason = co_await explain_unlisted_topic(env, base, o.topics.front());
-      co_return say("keep", reason, exit_failed);
+      co_return say("retention", reason, exit_failed);
     }
   }
   (void)write_out(o.json ? to_json(*list) : keep_list_screen(*list));
@@ -130,7 +130,7 @@ env::awaitable<int> change_kept(env::environment env, std::string base, keep_opt
   if (const std::optional<api::keep_plan>& refused = settled->refused) {
     if (o.json || o.dry_run)
       (void)write_out(o.json ? to_json(*refused) : keep_plan_screen(*refused));
-    co_return say("keep", keep_obstacles(*refused, false), exit_failed);
+    co_return say("retention", keep_obstacles(*refused, false), exit_failed);
   }
   http::client_request what = api::keep_request(base, change, o.dry_run);
   const auto body = co_await ask_about_keeping(env, std::move(what));
@@ -148,7 +148,7 @@ env::awaitable<int> change_kept(env::environment env, std::string base, keep_opt
     if (o.dry_run && obstacles.empty()) out += "Nothing was changed, because this was a dry run.\n";
     (void)write_out(out);
   }
-  co_return obstacles.empty() ? exit_done : say("keep", obstacles, exit_failed);
+  co_return obstacles.empty() ? exit_done : say("retention", obstacles, exit_failed);
 }
 
 // Returns the error for extra arguments, suggesting -disk if the second is a retention period.
@@ -157,8 +157,8 @@ std::string about_several_topics(const std::vector<std::string>& words) {
                            excerpt(words[1]) + (words.size() > 2 ? "\", among others.\n" : "\".\n");
   const auto change = api::read_keep_change(words[0], words[1], "");
   if (!change || !change->rule) return text + "Run one command per topic.";
-  return text + "To set the retention period, run `oklog keep " + words[0] + " -disk " + words[1] +
-         "`.";
+  return text + "To set the retention period, run `oklog retention " + words[0] + " -disk " +
+         words[1] + "`.";
 }
 
 // Returns a usage error, or an empty string if the flags and arguments are consistent.
@@ -167,7 +167,7 @@ std::string misuse_of(const keep_options& o) {
   if (!o.changes())
     return o.dry_run || o.anyway ? "there is nothing to change. Add -disk or -remove" : "";
   if (o.topics.empty()) {
-    return "specify a topic, as in `oklog keep debug -disk 1d`. For topics without a rule, "
+    return "specify a topic, as in `oklog retention debug -disk 1d`. For topics without a rule, "
            "retention is set by the nodes' -store.segment-retain and -bucket.keep flags";
   }
   if (o.remove && (!o.disk.empty() || !o.bucket.empty()))
@@ -182,7 +182,7 @@ std::string misuse_of(const keep_options& o) {
 int run_keep(const std::vector<std::string>& args) {
   keep_options o;
   credentials who;
-  flags f("keep",
+  flags f("retention",
           "Shows the retention period and storage use of each topic, or changes a topic's "
           "retention and estimates the savings or cost. A longer period takes effect immediately. "
           "A shorter period takes effect after one hour on disk and after one day in the bucket. "
@@ -209,11 +209,11 @@ int run_keep(const std::vector<std::string>& args) {
     o.topics.erase(o.topics.begin());
     o.remove = true;
   }
-  if (const std::string why = misuse_of(o); !why.empty()) return say("keep", why, exit_usage);
+  if (const std::string why = misuse_of(o); !why.empty()) return say("retention", why, exit_usage);
   api::keep_change change;
   if (!o.topics.empty()) {
     auto read = api::read_keep_change(o.topics.front(), o.disk, o.bucket == "none" ? "" : o.bucket);
-    if (!read) return say("keep", read.error().what, exit_usage);
+    if (!read) return say("retention", read.error().what, exit_usage);
     change = std::move(*read);
     change.anyway = o.anyway;
   }

@@ -64,7 +64,8 @@ std::string pending_lines(const api::kept_topic& t) {
     }
     text += wait_text(next.in);
   }
-  return wrapped(text + ". To cancel this change, run:") + "  " + printable(t.undo) + "\n";
+  return wrapped(text + ". To cancel this change, run:") + "  " +
+         printable(keep_command(t.topic, t.undo_rule)) + "\n";
 }
 
 std::string waiting_rules(const api::keep_list& list) {
@@ -170,7 +171,7 @@ std::string effect_line(const api::keep_plan& plan) {
   } else if (text.empty()) {
     text = "immediately";
   } else if (plan.saved) {
-    text += ". Run `oklog keep` to see how to cancel the change.";
+    text += ". Run `oklog retention` to see how to cancel the change.";
   }
   return wrapped(text, "  when:    ");
 }

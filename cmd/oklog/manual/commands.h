@@ -11,9 +11,10 @@
 namespace oklog::cmd {
 
 struct described_command {
-  std::string name;
+  std::string name;  // A subcommand that has its own flags has two words, as in "output run".
   std::string help;  // A one-line summary.
   command_facts facts;
+  std::string older_name;  // This is empty unless the command was renamed.
 };
 using command_list = std::vector<described_command>;
 

@@ -159,16 +159,16 @@ constexpr command_guide command_guides[] = {
      .words = "An argument that names an existing directory is imported. Any other argument is the "
               "address of a node, written as HOST or HOST:PORT.",
      .groups = {{"FLAGS", "topic topics"}}},
-    {.verb = "transfer",
+    {.verb = "output run",
      .examples = R"(
   # Send the last day's errors to Elasticsearch, then keep sending new ones.
-  oklog transfer -from 1d -q ERROR es://search:9200/logs-%Y.%m.%d
+  oklog output run -from 1d -q ERROR es://search:9200/logs-%Y.%m.%d
   # Send all lines to Kafka, starting from one hour ago.
-  oklog transfer kafka://broker/logs
+  oklog output run kafka://broker/logs
   # Write the last seven days to daily files and exit, for example in a cron job.
-  oklog transfer -from 7d -to now 'file:/backup/%Y-%m-%d.log.zst'
+  oklog output run -from 7d -to now 'file:/backup/%Y-%m-%d.log.zst'
   # Send errors to a webhook that requires a token.
-  oklog transfer -where 'level>=error' -set token.file=/etc/hook https://hook.example.org/
+  oklog output run -where 'level>=error' -set token.file=/etc/hook https://hook.example.org/
 )",
      .words = "URL is the destination, and must be the last argument. WORD is case-sensitive text "
               "to search for.",
@@ -252,28 +252,30 @@ constexpr command_guide command_guides[] = {
                  "over more-than fewer-than calc above min-lines new by for during"},
                 {"NOTIFY", "notify set template changes repeat only"},
                 {"OUTPUT", "json"}}},
-    {.verb = "standing",
+    {.verb = "output",
      .examples = R"(
   # Send all new errors to Elasticsearch.
-  oklog standing add to-es -q ERROR es://search:9200/logs-%Y.%m.%d
+  oklog output add to-es -q ERROR es://search:9200/logs-%Y.%m.%d
   # Write daily files on the node that runs the output, starting from seven days ago.
-  oklog standing add backup -from 7d 'file:/backup/%Y-%m-%d.log.zst'
-  oklog standing list        # list the managed outputs
-  oklog standing show to-es  # show an output's progress, rejected lines and change history
+  oklog output add backup -from 7d 'file:/backup/%Y-%m-%d.log.zst'
+  oklog output list        # list the managed outputs
+  oklog output show to-es  # show an output's progress, rejected lines and change history
+  # Write the last day's lines to a file on this machine, and then exit.
+  oklog output run -from 1d -to now file:recent.log
 )",
      .words = "NAME is the name of the managed output, and URL is its destination. To match text, "
               "use -search or -q.",
-     .actions = "add list show pause resume remove",
+     .actions = "add list show pause resume remove run",
      .groups = {{"SELECT LINES", "from q where search topic"},
                 {"SEND", "set replace"},
                 {"OUTPUT", "json"}}},
-    {.verb = "keep",
+    {.verb = "retention",
      .examples = R"(
-  oklog keep                                    # list each topic's retention, size and oldest line
-  oklog keep debug -disk 1d -bucket none        # keep one day on disk, and nothing in the bucket
-  oklog keep audit -disk 7d -bucket 2y          # keep a week on disk, and two years in the bucket
-  oklog keep web -disk 90d -bucket 1y -dry-run  # estimate the cost without changing anything
-  oklog keep debug -remove                      # return to the default retention
+  oklog retention                                    # list each topic's retention period and size
+  oklog retention debug -disk 1d -bucket none        # keep one day on disk, and none in the bucket
+  oklog retention audit -disk 7d -bucket 2y          # keep a week on disk, and 2y in the bucket
+  oklog retention web -disk 90d -bucket 1y -dry-run  # estimate the cost without changing anything
+  oklog retention debug -remove                      # return to the default retention
 )",
      .words = "A single argument is always treated as a topic. `remove TOPIC` is the same as "
               "`TOPIC -remove`.",

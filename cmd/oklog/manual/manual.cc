@@ -1,4 +1,5 @@
 
+#include <algorithm>
 #include <cstdio>
 #include <fstream>
 #include <map>
@@ -36,8 +37,14 @@ std::string flag_as_typed(const command_facts::flag& f) {
   return "-" + f.name + (has_default ? "=" : "=VALUE") + f.preset;
 }
 
+// Returns a command's name as it appears in anchors and in the names of man pages.
+std::string hyphenated(std::string name) {
+  std::ranges::replace(name, ' ', '-');
+  return name;
+}
+
 std::string link_to_command(const std::string& name) {
-  return "[" + name + "](#" + name + ")";
+  return "[" + name + "](#" + hyphenated(name) + ")";
 }
 
 // `first_with` maps each flag description to the first command that listed it.
@@ -179,16 +186,18 @@ std::string man_overview(const command_list& all, std::string_view version) {
                     "node with oklog ingeststore, send logs to it with oklog forward, and search "
                     "them with oklog query.\n.SH COMMANDS\n";
   for (const described_command& one : all) {
-    out += ".TP\n.BR " + roff("oklog-" + one.name) + " (1)\n" + roff(one.help) + "\n";
+    out += ".TP\n.BR " + roff("oklog-" + hyphenated(one.name)) + " (1)\n" + roff(one.help) + "\n";
   }
   return out;
 }
 
 std::string man_page(const described_command& one, std::string_view version) {
   const command_facts& facts = one.facts;
-  std::string out = head("oklog-" + one.name, one.help, version) + ".SH SYNOPSIS\n.B oklog " +
-                    roff(facts.verb) + "\n" + roff(facts.arguments) + "\n.SH DESCRIPTION\n" +
-                    roff(facts.summary) + "\n";
+  std::string out = head("oklog-" + hyphenated(one.name), one.help, version) +
+                    ".SH SYNOPSIS\n.B oklog " + roff(facts.verb) + "\n" + roff(facts.arguments) +
+                    "\n.SH DESCRIPTION\n" + roff(facts.summary) + "\n";
+  if (!one.older_name.empty())
+    out += ".PP\nThis command also works under its older name, " + one.older_name + ".\n";
   const command_guide guide = guide_of(facts.verb);
   if (!guide.words.empty()) out += ".PP\n" + roff(guide.words) + "\n";
   if (!guide.examples.empty()) out += ".SH EXAMPLES\n.nf" + roff(guide.examples) + ".fi\n";
@@ -228,7 +237,10 @@ int run_manual(const std::vector<std::string>& args, const command_list& all) {
   if (args.size() != 2 || args.front() != "man") return say("manual", manual_help, exit_usage);
   bool done = write_page(args[1], "oklog", man_overview(all, OKLOG_VERSION));
   for (const described_command& one : all) {
-    done = done && write_page(args[1], "oklog-" + one.name, man_page(one, OKLOG_VERSION));
+    const std::string page = man_page(one, OKLOG_VERSION);
+    for (const std::string& name : {hyphenated(one.name), one.older_name}) {
+      if (!name.empty()) done = done && write_page(args[1], "oklog-" + name, page);
+    }
   }
   return done ? exit_done : exit_failed;
 }

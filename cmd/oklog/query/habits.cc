@@ -79,7 +79,8 @@ constexpr habit refused_flags[] = {
     {"D directory file root", "Store the journal first with `oklog forward -journal PATH`"},
     {"N field", "To list labels or their values, run `oklog labels` or `oklog labels NAME`"},
     {"disk-usage", "To see how much disk space is used, run `oklog status`"},
-    {"vacuum-time vacuum-size vacuum-files", "To change the retention period, use `oklog keep`"}};
+    {"vacuum-time vacuum-size vacuum-files",
+     "To change the retention period, use `oklog retention`"}};
 
 // These are the beginnings of arguments such as deploy/web and _PID=1.
 constexpr habit foreign_words[] = {

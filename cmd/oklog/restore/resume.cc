@@ -89,7 +89,7 @@ std::string resume_screen(const restore_hold::resume_plan& plan) {
   for (const std::string& sentence : plan.missing) text += wrapped(printable(sentence), "! ");
   if (deletes) {
     text += wrapped(
-        "To keep these lines, extend their retention with `oklog keep` before you resume, or "
+        "To keep these lines, extend their retention with `oklog retention` before you resume, or "
         "restart the stores with a higher -store.segment-retain or -store.segment-retain-size.",
         "  ");
   }

@@ -54,7 +54,7 @@ void node_bucket_flags::declare(flags& f, bucket::options& options) {
         "ID or ARN of the KMS key for -bucket.sse aws:kms");
   f.add("bucket.keep", options.keep,
         "delete lines from the bucket after this long, unless their topic has its own retention "
-        "rule (`oklog keep`)");
+        "rule (`oklog retention`)");
   f.add("bucket.hold", options.timing.hold,
         "how long a partition must have been in the bucket before it may be deleted from disk; use "
         "the same value on all nodes. If you shorten the bucket's retention, oklog waits 24 times "

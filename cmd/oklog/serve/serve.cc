@@ -226,9 +226,9 @@ void declare_store(serve_flags& s) {
           "different sites");
   s.f.add("store.segment-replication-factor", s.replication_factor,
           "number of stores that keep a replica of each line");
-  s.f.add(
-      "store.segment-retain", log.retention.retain,
-      "delete lines after this long, unless their topic has its own retention rule (`oklog keep`)");
+  s.f.add("store.segment-retain", log.retention.retain,
+          "delete lines after this long, unless their topic has its own retention rule (`oklog "
+          "retention`)");
   s.f.add("store.segment-retain-size", s.retain_size,
           "delete the oldest partitions when stored data exceeds this size, such as 500GB, or this "
           "percentage of the disk, such as 80% (0: no limit). A topic with its own retention rule "
@@ -236,7 +236,7 @@ void declare_store(serve_flags& s) {
   s.f.add("store.segment-purge", log.retention.purge,
           "keep deleted segments in the trash for this long");
   s.f.add("store.keep-delay", s.config.st.keep_delay,
-          "delay before a shorter disk retention period set with `oklog keep` takes effect");
+          "delay before a shorter disk retention period set with `oklog retention` takes effect");
   s.f.add("store.erase-delay", s.config.st.erase_delay,
           "wait this long before rewriting files to remove erased lines, so that several erasures "
           "can share one rewrite");

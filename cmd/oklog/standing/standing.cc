@@ -1,4 +1,4 @@
-// `oklog standing` manages outputs that the cluster runs itself, on whichever nodes are up.
+// `oklog output` manages outputs that the cluster runs itself, on whichever nodes are up.
 #include <algorithm>
 #include <variant>
 
@@ -6,6 +6,7 @@
 #include "cmd/oklog/coverage_print.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/printer.h"
+#include "cmd/oklog/spelling.h"
 #include "cmd/oklog/standing/rule_json.h"
 #include "cmd/oklog/standing/standing_flags.h"
 #include "cmd/oklog/typed_time.h"
@@ -23,8 +24,9 @@ namespace oklog::cmd {
 namespace {
 
 constexpr const char* standing_actions =
-    "specify an action (add, list, show, pause, resume or remove) and a name, for example:\n"
-    "oklog standing add to-es -q ERROR es://search:9200/logs-%Y.%m.%d";
+    "specify an action (add, list, show, pause, resume, remove or run), for example:\n"
+    "oklog output add to-es -q ERROR es://search:9200/logs-%Y.%m.%d\n"
+    "oklog output run -from 1d -to now file:recent.log";
 
 struct standing_options {
   std::string store = "localhost:7650";
@@ -37,13 +39,13 @@ struct standing_options {
 };
 
 int say_standing(const std::string& why, int code) {
-  return say("standing", why, code);
+  return say("output", why, code);
 }
 
 int say_failed(const error& e) {
   if (e.code == errc::not_found) {
     return say_standing(
-        "there is no managed output with that name. Run `oklog standing list` to see them all",
+        "there is no managed output with that name. Run `oklog output list` to see them all",
         exit_failed);
   }
   const bool refused = e.code == errc::invalid || e.code == errc::conflict;
@@ -93,7 +95,7 @@ env::awaitable<int> add_transfer(http::client by, std::string node, std::string 
                       ? rule_json(*written)
                       : name + " sends " + question_shown(rule) + " to " + output::shown(rule.to) +
                             ", starting from " + format_rfc3339(rule.from) +
-                            ". Run `oklog standing show " + name + "` to see its progress.\n");
+                            ". Run `oklog output show " + name + "` to see its progress.\n");
   for (const query_warning& w : query_warnings(api::parameters_of_rule(written->is.text))) {
     if (w.code.starts_with("earlier_")) (void)say_standing("warning: " + w.text, exit_done);
   }
@@ -111,7 +113,7 @@ env::awaitable<int> list_transfers(http::client by, std::string node, bool as_js
   if (!rules) co_return say_failed(rules.error());
   if (rules->empty() && !as_json) {
     co_return say_standing(
-        "there are no managed outputs yet. Run `oklog help standing` to see how to add one",
+        "there are no managed outputs yet. Run `oklog help output` to see how to add one",
         exit_failed);
   }
   const auto now = co_await api::ask_standing(by, node);
@@ -220,12 +222,15 @@ env::awaitable<int> remove_transfer(http::client by, std::string node, std::stri
 }
 
 std::optional<int> check_actions(const standing_options& o) {
-  static constexpr std::string_view known[] = {"add", "list", "show", "pause", "resume", "remove"};
+  std::vector<std::string> known{"add", "list", "show", "pause", "resume", "remove"};
   if (o.words.empty()) return say_standing(standing_actions, exit_usage);
   const std::string& what = o.words.front();
-  if (std::find(std::begin(known), std::end(known), what) == std::end(known)) {
-    return say_standing("unknown action \"" + excerpt(what) + "\"; " + standing_actions,
-                        exit_usage);
+  if (std::ranges::count(known, what) == 0) {
+    known.emplace_back("run");
+    const std::vector<std::string> meant = names_misspelt(what, known);
+    const std::string advice =
+        meant.empty() ? standing_actions : "did you mean \"oklog output " + meant.front() + "\"?";
+    return say_standing("unknown action \"" + excerpt(what) + "\"; " + advice, exit_usage);
   }
   if (what == "list" && o.words.size() == 1) return std::nullopt;
   const std::size_t wanted = what == "list" ? 1 : what == "add" ? 3 : 2;
@@ -235,7 +240,7 @@ std::optional<int> check_actions(const standing_options& o) {
         exit_usage);
   }
   if (o.words.size() < wanted) {
-    return say_standing("usage: oklog standing " + what + (what == "add" ? " NAME URL" : " NAME"),
+    return say_standing("usage: oklog output " + what + (what == "add" ? " NAME URL" : " NAME"),
                         exit_usage);
   }
   if (document::valid_name(o.words[1])) return std::nullopt;
@@ -276,11 +281,12 @@ env::awaitable<int> act_on(http::client by, std::string node, std::string what, 
 
 int run_standing(const std::vector<std::string>& args) {
   standing_options o;
-  flags f("standing",
+  flags f("output",
           "Manages outputs that the cluster runs for you. A managed output delivers every matching "
-          "line to another system at least once, even if nodes fail. Exit codes: 0 done, 1 "
-          "refused, 2 error, 3 some nodes did not respond.",
-          "add|list|show|pause|resume|remove [NAME] [URL] [flags]");
+          "line to another system at least once, even if nodes fail. To run an output in the "
+          "foreground instead, see `oklog help output run`. Exit codes: 0 done, 1 refused, 2 "
+          "error, 3 some nodes did not respond.",
+          "add|list|show|pause|resume|remove|run [NAME] [URL] [flags]");
   f.add("store", o.store, "address of any node in the cluster");
   declare(f, o.who);
   f.add("from", o.from,

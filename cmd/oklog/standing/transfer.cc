@@ -1,4 +1,4 @@
-// `oklog transfer` runs in the foreground and sends all lines that match a query to another system.
+// `oklog output run` sends all lines that match a query to another system, in the foreground.
 
 #include <algorithm>
 #include <cstdint>
@@ -50,6 +50,7 @@ struct transfer_options {
 };
 
 // Returns the default directory for saving progress, or "" if there is no home directory.
+// The directory has the command's older name, so that progress is shared with older versions.
 std::string usual_transfer_state() {
   const auto directory = [](const char* variable) {
     const char* value = std::getenv(variable);
@@ -125,7 +126,7 @@ result<bool> settle_label_rules(env::filesystem& fs, const std::string& director
 }
 
 int complain_of_transfer(const std::string& why, int code = exit_error) {
-  return say("transfer", why, code);
+  return say("output run", why, code);
 }
 
 std::string progress_of(const node::transfer_state& s, double megabytes_a_second) {
@@ -150,9 +151,9 @@ void say_gaps(const node::transfer_state& s, bool& has_gaps) {
   if (has_gaps == !s.missing.empty()) return;
   has_gaps = !has_gaps;
   (void)complain_of_transfer(
-      has_gaps ? listed("some lines may be missing, and will be sent when they can be read",
-                        s.missing)
-               : "all lines can be read again");
+      has_gaps
+          ? listed("some lines may be missing, and will be sent when they can be read", s.missing)
+          : "all lines can be read again");
 }
 
 // Shows the output's progress, and stops the output if it is stuck.
@@ -315,16 +316,7 @@ int run_in_foreground(const flags& f, transfer_options& o, node::transfer_config
   });
 }
 
-}  // namespace
-
-int run_transfer(const std::vector<std::string>& args) {
-  transfer_options o;
-  flags f("transfer",
-          "Delivers every matching line to another system at least once, starting with stored "
-          "lines and then following new ones. After a restart, it resumes where it stopped. With "
-          "-to, it exits when it reaches that time. Exit codes: 0 all lines were accepted, 1 the "
-          "destination rejected a line, 2 error, 3 the result is partial.",
-          "[flags] [WORD] URL");
+void declare_transfer(flags& f, transfer_options& o) {
   f.add("store", o.store, "address of the node to query");
   declare(f, o.who);
   f.add("from", o.from,
@@ -340,6 +332,27 @@ int run_transfer(const std::vector<std::string>& args) {
         "(default: oklog/transfer in $XDG_STATE_HOME or ~/.local/state)");
   f.add("again", o.again, "ignore saved progress and start over");
   f.add_positional(o.words);
+}
+
+}  // namespace
+
+std::size_t first_word_of_transfer(const std::vector<std::string>& args) {
+  transfer_options o;
+  flags f("output run", "");
+  declare_transfer(f, o);
+  return f.first_word(args);
+}
+
+int run_transfer(const std::vector<std::string>& args) {
+  transfer_options o;
+  flags f("output run",
+          "Runs an output in the foreground. It delivers every matching line to another system at "
+          "least once, starting with stored lines and then following new ones. After a restart, it "
+          "resumes where it stopped. With -to, it exits when it reaches that time. Exit codes: 0 "
+          "all lines were accepted, 1 the destination rejected a line, 2 error, 3 the result is "
+          "partial.",
+          "[flags] [WORD] URL");
+  declare_transfer(f, o);
   if (auto code = f.parse(args)) return *code;
   node::transfer_config c;
   if (auto code = read_words(f, o, c)) return *code;

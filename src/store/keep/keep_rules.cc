@@ -52,7 +52,7 @@ retention_class keep_rules::class_for(std::string_view topic) const {
 }
 
 std::string keep_command(const std::string& topic, const std::optional<keep_time>& rule) {
-  const std::string command = "oklog keep " + topic;
+  const std::string command = "oklog retention " + topic;
   if (!rule) return command + " -remove";
   return command + " -disk " + format_long_duration(rule->disk) + " -bucket " +
          (rule->bucket > duration::zero() ? format_long_duration(rule->bucket) : "none");

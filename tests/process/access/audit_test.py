@@ -67,7 +67,7 @@ class ForbiddenTopics(GuardedCase):
                                     ("ann", "absent", "your permissions do not include the topic absent"),
                                     ("ops", "absent", "the topic absent has no stored lines and no retention rule")):
             done = self.run_as(who, "keep", topic)
-            self.assertEqual((done.returncode, done.stderr.decode()), (1, f"oklog keep: {message}\n"))
+            self.assertEqual((done.returncode, done.stderr.decode()), (1, f"oklog retention: {message}\n"))
 
     def test_a_stream_warns_at_once(self) -> None:
         stream = self.popen("stream", "-topic", "pay", "-store", self.n.api, stderr=subprocess.PIPE,

@@ -33,7 +33,7 @@ class Mistakes(oklog.Case):
     def test_the_keep_command_suggests_the_disk_flag_if_a_retention_period_is_given_without_a_flag(self):
         error = self.keep_error("default", "30d")
         self.assertIn('"default" and "30d"', error)
-        self.assertIn("`oklog keep default -disk 30d`", error)
+        self.assertIn("`oklog retention default -disk 30d`", error)
 
     def test_the_keep_command_does_not_mistake_a_second_topic_for_a_retention_period(self):
         error = self.keep_error("web", "db")

@@ -141,7 +141,7 @@ class Hints(oklog.Case):
     def test_flags_from_other_tools_that_have_no_oklog_equivalent_are_rejected_with_a_suggested_alternative(self):
         for flags, advice in (("-n shop", "--namespace shop"), ("-b -1", "-where boot="), ("--context staging", "-store"),
                               ("-e health", "-not"), ("-E proxy", "--exclude-container"), ("--include=x", "-regex"),
-                              ("-b-1", "-where boot="), ("--limit-bytes=500", "-m N"), ("--vacuum-time=2d", "oklog keep")):
+                              ("-b-1", "-where boot="), ("--limit-bytes=500", "-m N"), ("--vacuum-time=2d", "oklog retention")):
             self.check_hints(("logs " + flags, 2, "", advice))
 
     def test_lines_are_prefixed_with_the_pod_name_on_a_terminal_or_on_request(self):

@@ -26,31 +26,35 @@ PRINT_DATA = {
     "agents list": "", "agents inputs": "", "agents show": "app", "agents history": "app",
     "alert add": "oom -replace -q oom -more-than 0 -notify http://{api}/SECRET", "alert list": "", "alert show": "oom",
     "alert test": "oom", "alert allow": "chat -replace -notify http://{api}/SECRET", "alert receivers": "",
-    "standing add": "copy -replace -q oom http://{api}/SECRET", "standing list": "", "standing show": "copy",
-    "keep": "", "config export": "", "drop add": "noise -search noise -dry-run -anyway", "drop list": "",
+    "output add": "copy -replace -q oom http://{api}/SECRET", "output list": "", "output show": "copy",
+    "retention": "", "config export": "", "drop add": "noise -search noise -dry-run -anyway", "drop list": "",
     "erase": "-q tea -dry-run", "erase list": "", "status": "", "health": "", "members": "", "verify": "-fast",
     "backup": "{segment}.backup", "formats list": "", "formats show": "redis",
     "segment": "{segment}", "cat": "{segment}", "token": "grafana -may read"}
-NEED_MORE_THAN_A_NODE = {"stream", "keep remove", "drop remove", "erase end", "bucket", "bucket adopt", "bucket accept-loss",
+NEED_MORE_THAN_A_NODE = {"stream", "retention remove", "drop remove", "erase end", "bucket", "bucket adopt", "bucket accept-loss",
                          "bucket erase-versions", "config apply", "restore resume", "formats add", "formats remove",
                          "formats test"}
 PRINT_NO_DATA = {
-    "mcp", "forward", "import", "transfer", "testsvc", "ingeststore", "ingest", "store", "drain", "forget", "tls",
+    "mcp", "forward", "import", "output run", "testsvc", "ingeststore", "ingest", "store", "drain", "forget", "tls",
     "login", "logout", "members remove", *(f"case {word}" for word in "close remove export key".split()),
     *(f"agents {word}" for word in "apply stop start reset delete remove undo tag forget adopt".split()),
     *(f"alert {word}" for word in "pause resume mute unmute remove disallow".split()),
-    *(f"standing {word}" for word in "pause resume remove".split())}
+    *(f"output {word}" for word in "pause resume remove".split())}
 
 
 @functools.cache
 def help_of(*words: str) -> str:
-    done = oklog.run("help", *words)
+    done = oklog.run("help", *" ".join(words).split())
     assert done.returncode == 0, (words, done.stderr)
     return str(done.stdout.decode())
 
 
+def commands_in(help_text: str) -> list[str]:
+    return re.findall(r"^  ([a-z]+(?: [a-z]+)?) {2,}", help_text, re.M)
+
+
 def commands() -> list[str]:
-    return re.findall(r"^  ([a-z]+) {2,}", help_of(), re.M)
+    return commands_in(help_of("-all"))
 
 
 @functools.cache
@@ -85,7 +89,7 @@ class Help(unittest.TestCase):
 
     def test_help_explains_positional_arguments(self) -> None:
         for command in commands():
-            if not commands_test.refusal([command, "word"]):
+            if not commands_test.refusal([*command.split(), "word"]):
                 self.assertRegex(usage_of(command), r"\n    \S", command)
 
     def test_full_help_shows_flag_aliases(self) -> None:
@@ -95,7 +99,7 @@ class Help(unittest.TestCase):
 
     def test_each_subcommand_has_shell_completion_and_accepts_json_if_it_prints_data(self) -> None:
         for command in commands():
-            synopsis = re.sub(r"^  oklog \w+|\[flags\]|-may \S+|\w+://|\n    \S.*", "", usage_of(command))
+            synopsis = re.sub(r"^  oklog \w+( run)?|\[flags\]|-may \S+|\w+://|\n    \S.*", "", usage_of(command))
             self.assertLessEqual(set(re.findall(r"\b[a-z][a-z-]+", synopsis)), set(actions_of(command)), command)
             for name in [f"{command} {action}" for action in actions_of(command)] or [command]:
                 self.assertIn(name, {*PRINT_DATA, *NEED_MORE_THAN_A_NODE, *PRINT_NO_DATA})
@@ -107,7 +111,7 @@ class Help(unittest.TestCase):
                 self.assertIn("remove", actions_of(command), command)
 
     def test_the_error_for_an_unknown_command_suggests_a_command_with_a_similar_meaning(self) -> None:
-        for typed, meant in (("delete", "erase"), ("Retention", "keep"), ("remove", "forget"), ("alerts", "alert"),
+        for typed, meant in (("delete", "erase"), ("Retain", "retention"), ("remove", "forget"), ("alerts", "alert"),
                              ("hepl", "help")):
             self.assertIn(f"oklog {meant}", oklog.run(typed).stderr.decode().splitlines()[0])
 
@@ -174,16 +178,16 @@ class WithNode(oklog.Case):
 
     def test_the_remove_subcommand_works_for_every_kind_of_object_except_erasures(self) -> None:
         for begin, end, listing in (("case add gone tea", "case remove gone -yes", "case list"),
-                                    ("keep gone -disk 30d", "keep remove gone -anyway", "keep"),
+                                    ("retention gone -disk 30d", "retention remove gone -anyway", "retention"),
                                     ("alert allow gone -notify http://{api}/", "alert receivers remove gone", "alert receivers")):
             self.do(begin)
             self.assertIn("gone", self.do(listing + " -json"))
             self.do(end)
-            if listing == "keep":  # The topic is still listed, because the shorter retention period is not yet in effect.
-                self.assertFalse(any(topic.get("rule") for topic in self.data("keep")["topics"]))
+            if listing == "retention":  # The topic is still listed, because the shorter retention period is not yet in effect.
+                self.assertFalse(any(topic.get("rule") for topic in self.data("retention")["topics"]))
             else:
                 self.assertNotIn("gone", self.do(listing + " -json"))
-        self.assertIn("the topic remove has no stored lines and no retention rule", self.do("keep remove", 1))
+        self.assertIn("the topic remove has no stored lines and no retention rule", self.do("retention remove", 1))
         self.assertIn("because it is still running", self.do("members -store {api} remove " + self.store.name(), 1))
         self.assertIn("cannot be removed", self.do("erase remove 01KAHX3V5Q8ZP4M2T7RB6N9CWD", 2))
 
@@ -202,9 +206,10 @@ class WithNode(oklog.Case):
     def test_each_duration_in_help_is_in_short_form_and_is_accepted_by_its_flag(self) -> None:
         # These arguments make each command parse the flag and then exit.
         ending = {"alert": "add a -replace -more-than 0", "alert -new": "add a -replace", "token": "a -may read",
-                  "alert -above": "add a -replace -calc max(took)", "keep": "a -dry-run", "keep -bucket": "a -dry-run -disk 1d",
+                  "alert -above": "add a -replace -calc max(took)",
+                  "retention": "a -dry-run", "retention -bucket": "a -dry-run -disk 1d",
                   "alert -repeat": "add a -replace -more-than 0 -notify http://{api}/",
-                  "standing": f"add a -replace file:{self.where}/a", "transfer": f"-to now -state none file:{self.where}/b",
+                  "output": f"add a -replace file:{self.where}/a", "output run": f"-to now -state none file:{self.where}/b",
                   "stream": "-color wrong", "forward": "-ack wrong {api}", "grep": "tea", "tail -every": "-n all -from 1h",
                   **dict.fromkeys(("ingeststore", "ingest", "store"), "-filesystem wrong")}
         self.assertRegex(flags_in(help_of("store", "-all"))["-bucket.keep"], "^1y ")

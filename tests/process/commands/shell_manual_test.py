@@ -45,7 +45,8 @@ class Manual(unittest.TestCase):
     def test_each_command_has_a_man_page_that_renders_without_warnings(self) -> None:
         self.assertEqual(oklog.run("manual", "man", self.where).returncode, 0)
         pages = sorted(pathlib.Path(self.where).glob("*.1"))
-        commands = re.findall(r"^  ([a-z]+) {2,}", oklog.run("help").stdout.decode(), re.M)
+        commands = re.findall(r"^  ([a-z]+) {2,}", oklog.run("help", "-all").stdout.decode(), re.M)
+        commands += ["output-run", "keep", "standing", "transfer"]
         self.assertEqual({p.stem for p in pages}, {"oklog", *(f"oklog-{c}" for c in commands)})
         if shutil.which("man") is None:
             self.skipTest("man is not installed")

@@ -4,7 +4,8 @@ import socket
 import unittest
 
 import oklog
-from commands.one_tool_test import commands, flags_in, help_of
+from commands import shell_manual_test
+from commands.one_tool_test import commands, commands_in, flags_in, help_of
 from manual import commands_test
 
 MANUAL = [commands_test.TOP / "README.md", *sorted(commands_test.TOP.glob("docs/*.md"))]
@@ -47,10 +48,22 @@ class ShortHelp(unittest.TestCase):
         self.assertEqual(len(commands()), len(set(commands())), "a command is listed twice")
         self.assertLessEqual({"config", "backup", "restore"}, set(commands()))
 
+    def test_help_fits_on_one_screen_and_says_how_to_list_the_other_commands(self) -> None:
+        shown = commands_in(help_of())
+        self.assertLessEqual(len(shown), 24)
+        self.assertLessEqual(len(help_of().splitlines()), 40)
+        self.assertLessEqual(max(map(len, help_of().splitlines())), 80)
+        self.assertLessEqual({"forward", "ingeststore", "ingest", "store", "query", "retention", "output"}, set(shown))
+        self.assertIn("'oklog help -all'", help_of())
+        self.assertLessEqual({"stream", "grep", "members", "output run", "testsvc"}, set(commands()) - set(shown))
+        self.assertLessEqual({name.split()[0] for name in commands()}, set(shell_manual_test.completed("oklog")))
+
     def test_short_help_shows_every_flag_that_the_manual_uses(self) -> None:
         missing, checked = set(), 0
         for page in MANUAL:
             for command, *words in commands_in_code_blocks(page.read_text(encoding="utf-8")):
+                if command == "output" and words[:1] == ["run"]:
+                    command = "output run"
                 if command not in commands():
                     continue
                 used = flags_used(command, words)
@@ -74,7 +87,8 @@ class ShortHelp(unittest.TestCase):
 
     def test_the_error_for_an_unknown_command_suggests_the_oklog_command_with_the_same_purpose(self) -> None:
         for typed, meant in (("snapshot", "backup"), ("backups", "backup"), ("dump", "backup"), ("recover", "restore"),
-                             ("apply", "config apply"), ("outputs", "standing")):
+                             ("apply", "config apply"), ("outputs", "output"), ("export", "output run"),
+                             ("kepe", "retention"), ("tranfser", "output run"), ("retension", "retention")):
             done = oklog.run("help", typed)
             self.assertEqual(done.returncode, 2, typed)
             self.assertEqual(re.findall(r'"oklog ([a-z ]+)"', done.stderr.decode())[:1], [meant], typed)
@@ -83,7 +97,7 @@ class ShortHelp(unittest.TestCase):
         with socket.socket() as reserved:  # Connections are refused because the socket is bound but does not listen.
             reserved.bind(("127.0.0.1", 0))
             address = f"127.0.0.1:{reserved.getsockname()[1]}"
-            for command in ("status", "members", "keep", "stream"):
+            for command in ("status", "members", "retention", "stream"):
                 said = oklog.run(command, "-store", address).stderr.decode()
                 self.assertRegex(said, re.escape(address) + ".*refused.*running", command)
 

@@ -14,10 +14,10 @@ ID = "01KAHX3V5Q8ZP4M2T7RB6N9CWD"
 
 # These commands use all their flags, at least in some combination. COMBINATIONS lists the exceptions.
 USE_ALL = {"query", "fields",
-           "stream", "grep", "tail", "logs", "changes", "patterns", "topics", "labels", "mcp", "import", "transfer",
+           "stream", "grep", "tail", "logs", "changes", "patterns", "topics", "labels", "mcp", "import", "output run",
            "login", "logout", "testsvc", "ingeststore", "ingest", "store", "status", "health", "members", "drain", "forget",
-           "verify", "tls", "segment", "backup", "restore resume", "token", "keep", "erase", "bucket", "alert add",
-           "standing add", "drop add"}
+           "verify", "tls", "segment", "backup", "restore resume", "token", "retention", "erase", "bucket", "alert add",
+           "output add", "drop add"}
 # These subcommands run a different command, which has its own flags.
 DELEGATE = {"agents adopt", "members remove"}
 
@@ -29,8 +29,8 @@ USED = {
     "alert mute a -for 1h": f"{CONNECTION} for only",
     "alert unmute a": f"{CONNECTION} only",
     "alert allow a -notify http://{nobody}/": f"{CONNECTION} json notify set topic replace",
-    **{f"standing {action}": f"{CONNECTION} json" for action in ("list", "show a")},
-    **{f"standing {action} a": CONNECTION for action in ("pause", "resume", "remove")},
+    **{f"output {action}": f"{CONNECTION} json" for action in ("list", "show a")},
+    **{f"output {action} a": CONNECTION for action in ("pause", "resume", "remove")},
     **{f"agents {action}": f"{CONNECTION} json tag host" for action in ("", "list")},
     **{f"agents {action}": f"{CONNECTION} json" for action in ("inputs", "show a", "history a")},
     **{f"agents {action} a": f"{CONNECTION} tag host wait" for action in ("stop", "start", "delete", "remove")},
@@ -49,7 +49,7 @@ USED = {
     **{f"formats {action}": f"{CONNECTION} json" for action in ("list", "show a")},
     **{f"formats {action}": f"{CONNECTION} json anyway" for action in ("add {file}", "remove a")},
     "formats test {file}": "json format formats",
-    "keep remove a": f"{CONNECTION} json remove dry-run anyway",
+    "retention remove a": f"{CONNECTION} json remove dry-run anyway",
     **{f"bucket {action}": f"{CONNECTION} json" for action in ("accept-loss", "erase-versions")},
     f"bucket adopt {ID}": f"{CONNECTION} json former",
     "config export": f"{CONNECTION} json secrets",
@@ -81,7 +81,7 @@ COMBINATIONS = [
     ("no-wait", "drain a -no-wait -cancel", "drain a -no-wait"),
     ("store", "status -store {nobody} -agent {nobody}", "status -store {nobody}"),
     ("losses", "status -losses -dismiss all", "status -losses"),
-    ("again", "transfer -again -state none", "transfer -again"),
+    ("again", "output run -again -state none", "output run -again"),
     ("include", "grep -include a -store {nobody} tea", "grep -r -include a tea {file}"),
     ("config.expand-env", "store -config.expand-env -filesystem no", "store -config.expand-env -filesystem no -config /dev/null"),
     *((flag, f"{command} -config.check -config /dev/null {unused}", f"{command} -config.check -config /dev/null {used}")
@@ -146,7 +146,7 @@ class UnusedFlags(oklog.Case):
 
     def test_a_subcommand_does_not_warn_about_the_flags_that_it_uses(self) -> None:
         for line, used in USED.items():
-            if line.startswith(("alert", "standing", "agents")):
+            if line.startswith(("alert", "output", "agents")):
                 flags = flags_of(line.split()[0])
                 words = [word for name in used.split() if name != "store" for word in flags[name]]
                 self.assertNotIn("has no effect", self.attempt(line + " -store {nobody}", *words).stderr, line)

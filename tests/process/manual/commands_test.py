@@ -75,7 +75,8 @@ class EveryDocument(unittest.TestCase):
     maxDiff = None
 
     def test_oklog_can_parse_every_command_line_in_the_manual(self) -> None:
-        known = re.findall(r"^  ([a-z]+) {2,}", oklog.run("help").stdout.decode(), re.M)
+        known = re.findall(r"^  ([a-z]+) {2,}", oklog.run("help", "-all").stdout.decode(), re.M)
+        known += ["keep", "standing", "transfer"]  # Steps that are run with an older version need the older names.
         used: dict[str, list[tuple[str, list[str]]]] = {}
         for page in PAGES:
             for line in shown_lines(page.read_text(encoding="utf-8")) if page not in WRITTEN else []:

@@ -243,7 +243,7 @@ class Production(oklog.Case):
 
     def check_what_the_page_says_is_printed(self) -> None:
         self.assertIn("a token is needed", self.output_of("env -u"))
-        self.assertIn("30d", self.output_of("oklog keep"))
+        self.assertIn("30d", self.output_of("oklog retention"))
         self.assertRegex(self.output_of("cat >env"), r"(?s)OK: All 3 nodes.*2 replicas")
         self.assertRegex(self.output_of("-files"), r"(?s)OK: .*first production check\nsecond production check\n")
 
@@ -268,7 +268,7 @@ class Production(oklog.Case):
                         oklog forward -time line -ack replicated aged.log tls://n2:7651""")
         self.assertEqual(self.ops.run("oklog query -from 21d -to 19d -c aged"), "1\n")
         for node in NODES:
-            self.assertIn("kept for 30d on disk", self.ops.run(f"oklog keep -store https://{node}:7650"))
+            self.assertIn("kept for 30d on disk", self.ops.run(f"oklog retention -store https://{node}:7650"))
 
     def check_prometheus(self) -> None:
         """Looks at the recent past, because the latest scrape may have coincided with a restart."""

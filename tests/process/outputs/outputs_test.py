@@ -1,4 +1,4 @@
-"""Tests `oklog transfer` with the outputs that preserve order, which are files, Kafka topics and other clusters."""
+"""Tests `oklog output run` with the outputs that preserve order, which are files, Kafka topics and other clusters."""
 import fcntl
 import glob
 import gzip
@@ -105,7 +105,7 @@ class Files(Outputs):
         done = oklog.run("transfer", "-store", n.api, "-state", "none", f"file:{blocked}/all.log")
         self.assertEqual(done.returncode, 2, done.stderr)
         self.assertIn(f"{blocked}: exists and is not a directory".encode(), done.stderr)
-        self.assertIn(b"oklog transfer: stopped retrying because", done.stderr)
+        self.assertIn(b"oklog output run: stopped retrying because", done.stderr)
 
 
 @unittest.skipUnless(kafka_broker.there(), "there is no librdkafka: scripts/install-dependencies test")

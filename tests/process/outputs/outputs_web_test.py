@@ -1,4 +1,4 @@
-"""Tests `oklog transfer` with HTTP destinations. These are webhooks, and a second node that acts as a strict
+"""Tests `oklog output run` with HTTP destinations. These are webhooks, and a second node that acts as a strict
 Elasticsearch server, optionally behind nginx."""
 import collections
 import gzip

@@ -1,4 +1,4 @@
-"""Tests `oklog transfer` and `oklog standing`. Every matching line must reach the destination, even if a process is
+"""Tests `oklog output run` and `oklog output`. Every matching line must reach the destination, even if a process is
 killed."""
 import json
 import os
@@ -24,7 +24,7 @@ class Transfer(oklog.Case):
         self.state = os.path.join(self.where, "state")
 
     def command(self, *args, to=None):
-        return ["transfer", "-store", self.n.api, "-state", self.state, *args, to or "file:" + self.out]
+        return ["output", "run", "-store", self.n.api, "-state", self.state, *args, to or "file:" + self.out]
 
     def there(self):
         """Returns the lines that have arrived in the output file."""
@@ -139,7 +139,7 @@ class Transfer(oklog.Case):
                            (["-regex", "-q", "(", "file:/tmp/x"], b"-q"),
                            (["-set", "token.file", "https://x/"], b"NAME=VALUE"),
                            (["-from", "now", "-to", "1h", "file:/tmp/x"], b"-to")):
-            done = oklog.run("transfer", "-store", self.n.api, "-state", self.state, *args)
+            done = oklog.run("output", "run", "-store", self.n.api, "-state", self.state, *args)
             self.assertEqual(done.returncode, 2, (args, done.stderr))
             self.assertIn(said, done.stderr)
 
@@ -150,7 +150,7 @@ class Standing(oklog.Case):
         self.n = self.node(*oklog.QUICK).start()
 
     def standing(self, *args, code=0):
-        done = oklog.run("standing", "-store", self.n.api, *args)
+        done = oklog.run("output", "-store", self.n.api, *args)
         self.assertEqual(done.returncode, code, done.stderr)
         return (done.stdout + done.stderr).decode()
 

@@ -1,4 +1,4 @@
-"""Tests `oklog keep`, which sets a separate retention period for each topic."""
+"""Tests `oklog retention`, which sets a separate retention period for each topic."""
 import datetime
 import json
 import os
@@ -16,8 +16,8 @@ class Keeping(oklog.Case):
         self.n = self.node(*oklog.QUICK, *flags, env=env).start()
 
     def keep(self, *args, code=0, env=None):
-        """Runs `oklog keep` and returns its stdout and stderr, with whitespace collapsed."""
-        done = oklog.run("keep", "-store", self.n.api, *args, env=env)
+        """Runs `oklog retention` and returns its stdout and stderr, with whitespace collapsed."""
+        done = oklog.run("retention", "-store", self.n.api, *args, env=env)
         self.assertEqual(done.returncode, code, done.stderr)
         return " ".join((done.stdout + done.stderr).decode().split())
 
@@ -62,7 +62,7 @@ class Keep(Keeping):
         self.assertIn("no lines are stored for the topic debug", self.keep("debug", "-disk", "36h"))
         self.assertIn("debug own - 7d -> 36h", self.keep("debug"))
         self.assertIn("about 1h, disk retention for the topic debug will be shortened from 7d to 36h. "
-                      "To cancel this, run `oklog keep debug -remove`", self.status())
+                      "To cancel this, run `oklog retention debug -remove`", self.status())
         self.assertIn("debug will use the default retention", self.keep("debug", "-remove"))
         self.assertNotIn("debug", self.status())
         self.assertIn("the topic debug has no retention rule", self.keep("debug", "-remove", code=1))
@@ -102,7 +102,7 @@ class Keep(Keeping):
                                 ("-disk 1d", 2, "specify a topic"),
                                 ("a.b -disk 1d", 2, "is not a valid topic name")):
             self.assertIn(why, self.keep(*args.split(), code=code))
-        # OKLOG_BUCKET gives the nodes their bucket's URL. `oklog keep` must ignore it, because its own -bucket flag
+        # OKLOG_BUCKET gives the nodes their bucket's URL. `oklog retention` must ignore it, because its own -bucket flag
         # is a retention period.
         self.assertIn("No lines are stored", self.keep(env={"OKLOG_BUCKET": "s3://logs/prod"}))
         self.assertFalse(os.path.exists(os.path.join(self.where, "store", "keep.json")))
@@ -126,7 +126,7 @@ class InBucket(bucket_test.WithServer, Keeping):
         self.n = self.node_with_bucket("n")
         self.send("audit", 100)
         oklog.until(lambda: self.topics()["audit"]["bucket_bytes"], "the hour is uploaded")
-        self.assertIn("To keep the objects, run `oklog keep audit -disk 90d -bucket 1y`",
+        self.assertIn("To keep the objects, run `oklog retention audit -disk 90d -bucket 1y`",
                       self.keep("audit", "-disk", "90d", code=1))
         self.assertIsNone(self.topics()["audit"]["rule"])
         self.assertIn("and not in the bucket", self.keep("audit", "-disk", "90d", "-anyway", "-dry-run"))
@@ -140,7 +140,7 @@ class InBucket(bucket_test.WithServer, Keeping):
         self.keep("audit", "-disk", "120d", "-bucket", "none")
         self.assertEqual(self.topics()["audit"]["rule"]["bucket_s"], 0)
         warnings = json.loads(self.n.get("/-/status")[2])["attention"]
-        self.assertIn("To cancel this, run `oklog keep audit -disk 120d -bucket 2y`", " ".join(warnings))
+        self.assertIn("To cancel this, run `oklog retention audit -disk 120d -bucket 2y`", " ".join(warnings))
 
 
 if __name__ == "__main__":

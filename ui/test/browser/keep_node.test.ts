@@ -33,12 +33,12 @@ test("retention at a node: shortening the retention period shows the space saved
   await button(w, "Save").click();
   await w.text("dialog tbody tr", /^debug7d on diskchanges to 1d on disk in (59|60) minUndo/);
   await w.screenshot("keep");
-  assert.match(oklog("status"), /oklog keep debug -remove/);
+  assert.match(oklog("status"), /oklog retention debug -remove/);
 
   await button(w, "Undo").click();
   await button(w, "Save").click();
   await w.text("dialog tbody tr", /^debug7d on disk\d/);
-  assert.doesNotMatch(oklog("status"), /oklog keep debug/);
+  assert.doesNotMatch(oklog("status"), /oklog retention debug/);
   await w.close(/status of 400/);
 });
 

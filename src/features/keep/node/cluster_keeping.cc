@@ -126,7 +126,9 @@ api::kept_topic cluster_keeping::describe(const std::string& topic) const {
   t.pending = pending(topic);
   if (!t.pending.empty()) {
     t.undo_rule = undoing_rule(t.in_force, all_.others);
-    t.undo = keep_command(topic, t.undo_rule);
+    // Scripts may run this with an older oklog, which knows the command only by its older name.
+    constexpr std::string_view current_name = "oklog retention";
+    t.undo = "oklog keep" + keep_command(topic, t.undo_rule).substr(current_name.size());
   }
   const auto at = usage_.find(topic);
   if (at == usage_.end()) return t;

@@ -462,7 +462,7 @@ std::vector<std::string> job_scheduler::attention() const {
            " more alerts cannot be evaluated. Run `oklog alert list` for details");
   add_some(sentences, std::move(stuck),
            " more alerts or managed outputs are making no progress. Run `oklog alert list` and "
-           "`oklog standing list` for details");
+           "`oklog output list` for details");
   return sentences;
 }
 

@@ -100,7 +100,7 @@ TEST_CASE(
   const keep_time rule{30 * plan_day, {}};
   const api::keep_plan p = planned(planning_store(true), "debug", rule);
   REQUIRE(codes_of_notices(p.notes) == std::vector<std::string>{"keep_leaves_bucket"});
-  CHECK(p.notes[0].values.at("command") == "oklog keep debug -disk 30d -bucket 1y");
+  CHECK(p.notes[0].values.at("command") == "oklog retention debug -disk 30d -bucket 1y");
   CHECK(p.delay == keep_time{{}, plan_day});
   CHECK(planned(planning_store(false), "debug", rule).notes.empty());
 }
@@ -131,11 +131,11 @@ TEST_CASE(
 TEST_CASE("keep: the command suggested for cancelling a retention change is itself valid",
           "[node]") {
   const keep_time others{7 * plan_day, 365 * plan_day};
-  CHECK(keep_command("a", undoing_rule(others, others)) == "oklog keep a -remove");
+  CHECK(keep_command("a", undoing_rule(others, others)) == "oklog retention a -remove");
   CHECK(keep_command("a", undoing_rule({730 * plan_day, others.bucket}, others)) ==
-        "oklog keep a -disk 2y -bucket 2y");
+        "oklog retention a -disk 2y -bucket 2y");
   CHECK(keep_command("a", undoing_rule({plan_day, {}}, others)) ==
-        "oklog keep a -disk 1d -bucket none");
+        "oklog retention a -disk 1d -bucket none");
 }
 
 TEST_CASE(

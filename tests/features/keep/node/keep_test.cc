@@ -93,7 +93,7 @@ TEST_CASE("keep: shorter retention deletes the topic's old lines on all stores a
   REQUIRE(c.set(1, "topic=debug&disk=1d").json()["saved"] == true);
   CHECK(c.says(0,
                "in about 2m, disk retention for the topic debug will be shortened from 2d to 1d. "
-               "To cancel this, run `oklog keep debug -remove`"));
+               "To cancel this, run `oklog retention debug -remove`"));
   c.world.run_for(keep_cluster::delay - 5s);
   CHECK(c.hours_on_disk(0).size() == 2);
   CHECK(c.hours_on_disk(1).size() == 2);
@@ -131,7 +131,7 @@ TEST_CASE(
   CHECK(c.warnings(0) == "[]");
   // Unlike the command, the HTTP route treats an omitted bucket retention as none.
   CHECK(c.set(0, "topic=audit&disk=3d").json()["shortened_objects"] == 1);
-  const auto undo = Catch::Contains("run `oklog keep audit -disk 3d -bucket 2y`");
+  const auto undo = Catch::Contains("run `oklog retention audit -disk 3d -bucket 2y`");
   c.world.run_for(1s);
   CHECK_THAT(c.warnings(0),
              Catch::Contains("older objects in the bucket will be permanently deleted") && undo);
@@ -566,7 +566,7 @@ TEST_CASE("B10: a topic is deleted from the bucket only after the one-day delay"
   CHECK(plan["notes"][0]["code"] == "keep_leaves_bucket");
   CHECK(plan["bucket_delay_s"] == 24 * 30);
   c.world.run_for(24 * bucket_cluster::hold - 10s);
-  CHECK(c.says(0, "run `oklog keep debug -disk 1d -bucket 1y`"));
+  CHECK(c.says(0, "run `oklog retention debug -disk 1d -bucket 1y`"));
   CHECK(c.keys("hours/").size() == 2);
   CHECK(c.soon([&] { return c.keys("hours/").size() == 1; }, 30min));
   CHECK(c.topic(0, "web")["bucket_bytes"] > 0);
