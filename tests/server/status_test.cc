@@ -377,7 +377,7 @@ TEST_CASE("status: what wants attention is said in plain sentences, the most urg
       "clock is now correct, stop the node, delete data/full/clock-jumped, and start the node "
       "again",
       "the disk that holds data/ingest will be full in 3 hours at the current rate. Free some disk "
-      "space, or shorten the retention period with `oklog keep` or -store.segment-retain",
+      "space, or shorten the retention period with `oklog retention` or -store.segment-retain",
       "1 node is not responding to the other nodes. Check that it is running and reachable"};
   CHECK(warnings_in(s) == expected);
   s.store->consuming = false;

@@ -402,7 +402,7 @@ TEST_CASE("keep: a node that was down does not delete lines based on outdated ru
   CHECK(c.disk_time(1, "debug") == 48h);
   SECTION("the restarted node can reach the other nodes") {
     c.world.net().heal();
-    CHECK(c.soon([&] { return !c.says(1, "oklog keep"); }, 50s));
+    CHECK(c.soon([&] { return !c.says(1, "oklog retention"); }, 50s));
     c.world.run_for(2min);
     CHECK(c.has_hour(1, 30));
   }
