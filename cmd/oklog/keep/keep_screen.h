@@ -1,4 +1,5 @@
-// Formats the output of `oklog keep` without I/O. All text from a node is escaped for the terminal.
+// Formats the output of `oklog retention` without I/O. All text from a node is escaped for the
+// terminal.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// Formats the -json output of `oklog alert` and `oklog standing` (see document_json.h). Passwords,
+// Formats the -json output of `oklog alert` and `oklog output` (see document_json.h). Passwords,
 // webhook paths and the values of -set are redacted.
 #pragma once
 

@@ -1,4 +1,4 @@
-// Defines the query and destination flags shared by `transfer`, `standing add` and `alert add`.
+// Defines the query and destination flags shared by `output run`, `output add` and `alert add`.
 #pragma once
 
 #include <optional>

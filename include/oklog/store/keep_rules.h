@@ -59,8 +59,9 @@ class keep_rules {
   by_topic topics_;
 };
 
-// Returns the command that sets or removes the rule, such as "oklog keep debug -disk 7d -bucket
-// none". It always includes -bucket, because omitting that flag leaves the bucket period unchanged.
+// Returns the command that sets or removes the rule, such as "oklog retention debug -disk 7d
+// -bucket none". It always includes -bucket, because omitting that flag leaves the bucket period
+// unchanged.
 std::string keep_command(const std::string& topic, const std::optional<keep_time>& rule);
 
 }  // namespace oklog

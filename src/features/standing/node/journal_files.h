@@ -166,7 +166,7 @@ class journal_disk {
   env::event free_;
 };
 
-// Opens an unreplicated journal for `oklog transfer`, which runs in the foreground. Creates the
+// Opens an unreplicated journal for `oklog output run`, which runs in the foreground. Creates the
 // directory if it is missing. The caller must hold the directory's lock.
 std::unique_ptr<state_journal> open_local_journal(env::environment env,
                                                   const std::string& directory);

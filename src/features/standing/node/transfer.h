@@ -1,4 +1,4 @@
-// Implements `oklog transfer`, which sends a query's stored matches to an output and then follows
+// Implements `oklog output run`, which sends a query's stored matches to an output and then follows
 // new matches. It reads from the cluster over HTTP, through a single node.
 #pragma once
 
@@ -47,7 +47,7 @@ class transfer {
   ~transfer();
 
   // Opens the output and the directory, and may block. Errors: invalid (bad output address or
-  // settings), busy (another `oklog transfer` is using the directory), io.
+  // settings), busy (another `oklog output run` is using the directory), io.
   result<> open();
   // Runs until stop() is called or the whole range is delivered. Errors: invalid or not_found (the
   // node rejects the query), io or corruption (unreadable progress). REQUIRES: open() succeeded.

@@ -48,7 +48,7 @@ output::batch_sender_hooks transfer_loop::hooks() {
 
 void transfer_loop::report_rejected(const batch& from,
                                     const std::vector<output::refused_record>& which) const {
-  if (env_.losses == nullptr) return;  // `oklog transfer` prints its own count.
+  if (env_.losses == nullptr) return;  // `oklog output run` prints its own count.
   loss::report(env_, "output_lines_rejected",
                {.subject = name_,
                 .lines = which.size(),

@@ -1,4 +1,4 @@
-// Connects a query's matches, an output and the saved progress to run one `oklog transfer` or
+// Connects a query's matches, an output and the saved progress to run one `oklog output run` or
 // managed output. Use this code only on the event loop thread.
 #pragma once
 
