@@ -6,6 +6,7 @@ import pty
 import random
 import re
 import subprocess
+import tempfile
 import threading
 import unittest
 
@@ -284,7 +285,7 @@ class Following(oklog.Case):
         n.forward(b"our line\n")
         oklog.until(lambda: lines, "the first line")
         n.kill()
-        stranger = self.node(*oklog.QUICK, "-api", address, name="stranger").start()
+        stranger = self.node(*oklog.QUICK, "-api", address, where=tempfile.mkdtemp(dir=self.where)).start()
         stranger.forward(b"their line\n")
         oklog.until(lambda: b"their line\n" in lines, "the other node's line")
         p.terminate()

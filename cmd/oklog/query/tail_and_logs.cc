@@ -164,9 +164,8 @@ int run_logs(const std::vector<std::string>& typed) {
         "show only the lines that Kubernetes containers wrote before their last restart within the "
         "time range. This cannot see Docker's restarts");
   f.add("pod-prefix", o.pod_prefix,
-        "print the namespace, pod and container before each line, or the host and the Docker "
-        "container. --prefix does the same on a terminal, but prints the host and source in a "
-        "pipe");
+        "print the pod's container or the Docker container before each line. --prefix does the "
+        "same on a terminal, but prints the host and source in a pipe");
   declare(f, o);
   std::vector<std::string> args = typed;
   const bool every = take_all_lines(args);
