@@ -449,7 +449,12 @@ void alert_evaluator::take_verdict(const calc_verdict& verdict, std::int64_t at,
     alert_record& r = alerts_[about].is;
     // While an alert waits for its "for", any partial window could have kept the condition true.
     const bool is_waiting = !r.fires() && !r.held.empty() && r.held.last().end > evaluated_to_;
-    if (!is_waiting || !verdict.gaps.empty()) r.missing = verdict.gaps;
+    // The same applies until every receiver has been told that the alert fires.
+    const bool is_unsent = r.fires() && std::ranges::any_of(targets_, [&r](const auto& target) {
+                             const auto told = r.told.find(target);
+                             return told != r.told.end() && told->second < r.fired;
+                           });
+    if (!(is_waiting || is_unsent) || !verdict.gaps.empty()) r.missing = verdict.gaps;
     hold(r);
     r.count = breach.lines;
     r.amount = breach.amount;

@@ -85,6 +85,29 @@ TEST_CASE(
   CHECK_FALSE(fires_after(10, {}));
 }
 
+TEST_CASE("calc alerts: an alert that began with a partial result says so until it has been sent") {
+  const alert_rule rule =
+      parse_alert(R"j({"calc":"rate","above":"1","notify":["http://a/","http://b/"]})j").value();
+  std::int64_t now = 1'800'000'000'000;
+  alert_evaluator e(rule, now);
+  const auto missing_after = [&](const std::vector<std::string>& gaps) {
+    calc_verdict high;
+    high.breaches.push_back({"", "2", 120});
+    high.gaps = gaps;
+    now += 5000;
+    e.take_verdict(high, now - 15'000, now);
+    return e.record("=").missing;
+  };
+  const std::vector<std::string> gaps{"n2 is down"};
+  REQUIRE(missing_after(gaps) == gaps);
+  REQUIRE(e.pending_notices().size() == 2);
+  for (const pending_notice& notice : e.pending_notices()) {
+    CHECK(missing_after({}) == gaps);
+    e.mark_notified(notice);
+  }
+  CHECK(missing_after({}).empty());
+}
+
 TEST_CASE("calc alerts: the limit of a share must be a clear and reachable percentage") {
   for (const char* limit : {"5%", "5", "0.5 %", "0%"})
     CHECK(check_limit({"percent(a>1)", limit, ""}));
