@@ -70,7 +70,7 @@ class alert_job final : public standing_job {
         erasures_(how.erasures),
         lists_(how.lists),
         gap_end_(how.gap_end()),
-        pause_end_(how.pause_end(who_.name)),
+        last_pause_(how.last_pause(who_.name)),
         journal_(journal),
         gauges_(gauges),
         evaluator_(make_evaluator(std::move(rule))),
@@ -123,7 +123,7 @@ class alert_job final : public standing_job {
   erasure_source* const erasures_;
   api::list_service* lists_;
   const std::int64_t gap_end_;
-  const std::int64_t pause_end_;
+  const standing::time_range_ms last_pause_;
   state_journal& journal_;
   alert_gauges gauges_;
   std::optional<standing::alert_evaluator> counts_;
@@ -220,7 +220,7 @@ env::awaitable<void> alert_job::judge() {
   if (counts_ && step_before_ != duration::zero()) counts_->follow_clock_step(step_before_);
   if (erasures_ != nullptr) hide_erased();
   announced_.close_resolved_by_older_version();
-  progress_.start(std::max(gap_end_, pause_end_), step_before_);
+  progress_.start(gap_end_, last_pause_, step_before_);
   const feed_setup with{lines_, client_,    own_api_, changed_,  sight_,
                         steps_, own_lines_, late_,    progress_, who_.name};
   feed_ = make_feed(with);

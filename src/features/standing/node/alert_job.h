@@ -26,10 +26,9 @@ struct alert_setup {
   api::list_service* lists = nullptr;  // Must outlive the jobs. If null, alerts cannot use lists.
   // Returns the time at which a restored cluster was resumed, in unix milliseconds, or 0.
   std::function<std::int64_t()> gap_end = [] { return std::int64_t{0}; };
-  // Returns the time at which a rule's last pause ended, in unix milliseconds, or 0.
-  std::function<std::int64_t(const std::string& name)> pause_end = [](const std::string&) {
-    return std::int64_t{0};
-  };
+  // Returns a rule's last pause, which is from 0 to 0 if the rule has never been paused.
+  std::function<standing::time_range_ms(const std::string& name)> last_pause =
+      [](const std::string&) { return standing::time_range_ms(); };
   // Returns the rules that an alert recently replaced. If this is set, `open_journal` is required.
   std::function<std::vector<standing::replaced_rule>(const document::title&)> replaced = nullptr;
   journal_factory open_journal = nullptr;

@@ -26,6 +26,8 @@ constexpr duration progress_saved_every_min = std::chrono::seconds(5);
 constexpr duration progress_saved_every_max = std::chrono::minutes(10);
 // A job that is restarted after a step of the clock is interrupted for less than this.
 constexpr duration clock_step_restart_max = std::chrono::seconds(30);
+// The saved progress of a rule that was not interrupted lags by less than this when it is paused.
+constexpr duration progress_lag_max = std::chrono::seconds(15);
 constexpr duration missed_period_shown_for = std::chrono::days(7);
 constexpr duration interruption_shown_for = std::chrono::days(1);
 // A shorter interruption, such as that for a change of the rule, is not shown.
@@ -59,14 +61,21 @@ void rule_progress::load(const standing::alert_state& saved) {
   unchecked_ = {std::min(earlier_end, unchecked_ ? unchecked_->begin : earlier_end), now()};
 }
 
-void rule_progress::start(std::int64_t resumed_ms, duration clock_step) {
+void rule_progress::start(std::int64_t restored_ms, range last_pause, duration clock_step) {
   const std::int64_t at = now();
   const std::int64_t stopped_for = at - in_milliseconds(clock_step) - progress_.complete_ms;
   const bool only_clock_moved =
       clock_step != duration::zero() && stopped_for < in_milliseconds(clock_step_restart_max);
   if (progress_.started_ms == 0) progress_.started_ms = progress_.complete_ms = at;
   if (only_clock_moved) progress_.complete_ms = at - std::max<std::int64_t>(stopped_for, 0);
-  resumed_ms_ = std::min(resumed_ms, at);
+  // A rule can be paused during an interruption, which it then has had no chance to check.
+  const range skipped{std::max({progress_.complete_ms - in_milliseconds(rule_.delay),
+                                progress_.started_ms, restored_ms}),
+                      std::min(last_pause.begin, at) - in_milliseconds(reach_of(rule_))};
+  if (skipped.end - skipped.begin > in_milliseconds(progress_lag_max)) {
+    missed_before_pause_ = skipped;
+  }
+  resumed_ms_ = std::min(std::max(restored_ms, last_pause.end), at);
   // These times lie in the future if the clock has been set back.
   progress_.started_ms = std::min(progress_.started_ms, at);
   progress_.complete_ms = std::clamp(progress_.complete_ms, resumed_ms_, at);
@@ -127,6 +136,10 @@ void rule_progress::note_complete(duration interval) {
 env::awaitable<void> rule_progress::run(const feed_setup& with,
                                         const standing::working_hours& hours) {
   hours_ = &hours;
+  if (missed_before_pause_) {
+    report(*missed_before_pause_, 0);
+    with.changed.notify();
+  }
   backoff retry(interruption_checked_after, check_retry_max);
   duration pause = interruption_checked_after;
   duration check_delay = interruption_checked_after;

@@ -27,9 +27,9 @@ class rule_progress {
 
   // Merges state that this or another node saved.
   void load(const standing::alert_state& saved);
-  // Call this once the saved state is loaded. Nothing is reported from before `resumed_ms`, which
-  // is the end of the last pause, nor for the time that the clock skipped in a step.
-  void start(std::int64_t resumed_ms, duration clock_step);
+  // Call this once the saved state is loaded. Nothing is reported from before `restored_ms`, when a
+  // restored cluster was resumed, nor for a pause or for the time that the clock skipped in a step.
+  void start(std::int64_t restored_ms, standing::time_range_ms last_pause, duration clock_step);
 
   // Notes a match that the rule has evaluated, or has reported as late.
   void note_match(const ulid& id);
@@ -79,6 +79,7 @@ class rule_progress {
   boot_time next_note_due_{};
   std::optional<range> unchecked_;     // The interruptions that have ended but are not checked yet.
   std::optional<range> interruption_;  // The last interruption, for the rule's status.
+  std::optional<range> missed_before_pause_;
   standing::time_range_set unfired_;
   std::int64_t unfired_reported_to_ms_ = 0;
   bool has_new_matches_ = false;

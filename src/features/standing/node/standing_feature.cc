@@ -152,13 +152,18 @@ alert_setup standing_feature::setup_of_alerts() const {
                                        unix_ms(core_.env.clock.now() - journal_retention));
   };
   how.gap_end = [this] { return core_.members.hold().ended_ms; };
-  how.pause_end = [this](const std::string& name) {
+  how.last_pause = [this](const std::string& name) {
     const auto history = core_.documents.document_set().history({"alert", name});
+    standing::time_range_ms pause;
     for (std::size_t i = 1; i < history.size(); ++i) {
-      if (!document::is_paused(history[i].text)) continue;
-      return static_cast<std::int64_t>(history[i - 1].written_ms);
+      if (document::is_paused(history[i].text)) {
+        if (pause.end == 0) pause.end = static_cast<std::int64_t>(history[i - 1].written_ms);
+        pause.begin = static_cast<std::int64_t>(history[i].written_ms);
+      } else if (pause.end != 0) {
+        break;
+      }
     }
-    return std::int64_t{0};
+    return pause;
   };
   how.open_journal = [this](const document::title& of, const ulid& born) {
     return journals_->open(of, born);

@@ -126,6 +126,30 @@ TEST_CASE("A1: matches from a pause are not reported as missed", "[node]") {
   CHECK(c.notifications.empty());
 }
 
+TEST_CASE("A1: an interruption that ends with a pause is reported after the pause", "[node]") {
+  alerting_cluster c(3);
+  c.put_alert();
+  // While most stores are down, the rule cannot read all lines.
+  c.kill(1);
+  c.kill(2);
+  c.world.run_for(1min);
+  const wall_time interrupted = c.client_env().clock.now();
+  c.world.run_for(2min);
+  REQUIRE(c.start(1));
+  REQUIRE(c.start(2));
+  c.put_alert({{"paused", true}});
+  const wall_time paused = c.client_env().clock.now();
+  c.world.run_for(2min);
+  REQUIRE_FALSE(c.rule_status().missed);
+  c.put_alert();
+  c.world.run_for(30s);
+  const api::standing_status status = c.rule_status();
+  REQUIRE(status.missed);
+  CHECK(status.missed->from < interrupted);
+  CHECK(interrupted < status.missed->to);
+  CHECK(status.missed->to < paused);
+}
+
 TEST_CASE("A2: an alert that a substitute node sent is resolved when the usual node returns",
           "[node]") {
   alerting_cluster c(3);
