@@ -147,6 +147,18 @@ bool alert_oracle::lacks_lines(const notification& sent) const {
   });
 }
 
+// Returns true if time has leapt so far that the usual pattern was absent for the whole look-back
+// period before one of its lines.
+bool alert_oracle::may_be_new_again(const notification& sent) const {
+  constexpr std::int64_t look_back_ms = pattern_look_back / std::chrono::milliseconds(1);
+  std::set<std::int64_t> times;
+  for (const alert_line& line : rule_.lines) {
+    if (line.group.empty() && line.ms <= sent.since_ms + skew_ms_) times.insert(line.ms);
+  }
+  const auto are_far_apart = [](std::int64_t a, std::int64_t b) { return b - a > look_back_ms; };
+  return std::ranges::adjacent_find(times, are_far_apart) != times.end();
+}
+
 bool alert_oracle::is_justified(const notification& sent) const {
   // The hours recur every day, which matters if time has leapt.
   constexpr std::int64_t one_day_ms = 86'400'000;
@@ -158,7 +170,9 @@ bool alert_oracle::is_justified(const notification& sent) const {
     return false;
   }
   if (sent.is_partial || !sent.problem.empty()) return true;
-  if (rule_.kind == rule_kind::new_patterns) return sent.quoted.find("usual") == std::string::npos;
+  if (rule_.kind == rule_kind::new_patterns) {
+    return sent.quoted.find("usual") == std::string::npos || may_be_new_again(sent);
+  }
   if (rule_.kind == rule_kind::average_above && lacks_lines(sent)) return false;
   // An alert's start may be moved to the beginning of the rule's hours. It is also never later than
   // the sender's clock, which may be behind the line's timestamp.

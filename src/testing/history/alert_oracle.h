@@ -19,6 +19,8 @@ using standing::time_range_ms;
 
 enum class rule_kind { more_than, fewer_than, average_above, sum_below, new_patterns };
 
+inline constexpr std::chrono::days pattern_look_back{7};
+
 // All times in milliseconds are timestamps, and all durations count from the history's start.
 struct alert_line {
   std::int64_t ms = 0;
@@ -91,6 +93,7 @@ class alert_oracle {
   std::string missed_count(const alert_line& line) const;
   std::string missed_pattern(const alert_line& line) const;
   bool lacks_lines(const notification& sent) const;
+  bool may_be_new_again(const notification& sent) const;
   bool is_justified(const notification& sent) const;
 
   const rule_history& rule_;

@@ -65,7 +65,7 @@ std::vector<simulated_rule> draw_rules(prng& random, const std::string& list_nam
   add("share", average_above, 30, {{"calc", "percent(took>=100)"}, {"above", "30%"}});
   add("slow", average_above, 60, {{"calc", "avg(took)"}, {"above", "60"}});
   add("volume", sum_below, 300, {{"calc", "sum(took)"}, {"below", "300"}});
-  add("novel", new_patterns, 0, {{"new", "7d"}});
+  add("novel", new_patterns, 0, {{"new", std::to_string(pattern_look_back.count()) + "d"}});
   return rules;
 }
 
