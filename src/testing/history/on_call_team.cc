@@ -174,9 +174,16 @@ env::awaitable<void> on_call_team::change(simulated_rule& rule) {
   const auto trouble_seconds = static_cast<std::uint64_t>(plan_.trouble / 1s);
   co_await world_.loop().sleep(std::chrono::seconds(random_.below(trouble_seconds)));
   // An alert that is still waiting for its delay, or for a receiver, is affected too.
-  const std::int64_t begin_ms =
-      now_ms() - model.over_ms - model.delay_ms - model.for_ms - skew_ms() -
-      rule_change_time / 1ms - (model.kind == rule_kind::new_patterns || !plan_.calm ? 120'000 : 0);
+  const std::int64_t affected_ms =
+      model.over_ms + model.delay_ms + model.for_ms + skew_ms() + rule_change_time / 1ms +
+      (model.kind == rule_kind::new_patterns || !plan_.calm ? 120'000 : 0);
+  std::int64_t begin_ms = now_ms() - affected_ms;
+  // A rule that ends cannot report its last interruption, and a leap gives it no time to do so.
+  const bool ends_rule = rule.change == rule_change::remove || rule.change == rule_change::replace;
+  for (const clock_leap& leap : leaps_) {
+    const std::int64_t left_ms = affected_ms - (world_.elapsed() - leap.at) / 1ms;
+    if (ends_rule && left_ms > 0) begin_ms = std::min(begin_ms, leap.from_ms - left_ms);
+  }
   json patch;
   if (rule.change == rule_change::mute) {
     patch["mutes"] = json::array({{{"until", format_duration(lasts)}}});
@@ -188,9 +195,7 @@ env::awaitable<void> on_call_team::change(simulated_rule& rule) {
   } else {
     model.excused.add({begin_ms, far_future_ms});
   }
-  if (rule.change == rule_change::remove || rule.change == rule_change::replace) {
-    rule.ended_ms = now_ms();
-  }
+  if (ends_rule) rule.ended_ms = now_ms();
   co_await edit(model.name, patch);
   if (rule.change == rule_change::mute && plan_.calm && !healed_at_) {
     model.muted = {world_.elapsed() + rule_change_time,
@@ -327,7 +332,9 @@ void on_call_team::check(alerting_figures& figures) {
         book_.owed(sent.number, world_.elapsed()) && !line.lost && !book_.may_be_erased(line);
     const duration allowed = std::chrono::milliseconds(model.delay_ms - skew_ms());
     const duration arrived = std::max(line.kept_since, line.heard_since);
-    const auto delays_it = [&](duration leap) { return sent.written <= leap && leap <= arrived; };
+    const auto delays_it = [&](const clock_leap& leap) {
+      return sent.written <= leap.at && leap.at <= arrived;
+    };
     const bool is_on_time =
         arrived < sent.written + allowed && std::ranges::none_of(leaps_, delays_it);
     model.lines.push_back({static_cast<std::int64_t>(line.records.front().id.ms()),

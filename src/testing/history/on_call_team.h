@@ -23,7 +23,7 @@ class on_call_team {
   env::awaitable<void> work();
   env::awaitable<void> serve() { return pager_.serve(); }
   // Called just before all clocks leap forward.
-  void note_leap() { leaps_.push_back(world_.elapsed()); }
+  void note_leap() { leaps_.push_back({world_.elapsed(), now_ms()}); }
   // Stops sending lines, because the faults are over.
   void heal();
   // Returns true until the lines that were sent during the faults have been delivered or given up.
@@ -33,6 +33,10 @@ class on_call_team {
   void check(alerting_figures& figures);
 
  private:
+  struct clock_leap {
+    duration at{};
+    std::int64_t from_ms = 0;  // The time that the clocks showed before the leap.
+  };
   struct sent_alert_line {
     simulated_rule* rule;
     std::uint64_t number;
@@ -69,7 +73,7 @@ class on_call_team {
   std::optional<duration> healed_at_;
   std::int64_t healed_ms_ = 0;
   bool is_settling_ = false;
-  std::vector<duration> leaps_;  // The times at which the clocks leapt.
+  std::vector<clock_leap> leaps_;
   std::string listed_alert_;  // An alert that was firing when the rules were last listed.
   bool is_sending_ = true;
 };
