@@ -20,7 +20,7 @@ struct simulated_rule {
   json document;
   std::string status;  // The last status that a node reported for the rule.
   rule_change change = rule_change::none;
-  std::int64_t ended_ms = 0;  // When the rule was removed or replaced, or 0.
+  std::int64_t ended_ms = 0;  // When the rule was removed or replaced or lost a receiver, or 0.
   bool may_leave_alerts_open = false;
 
   struct line_content {

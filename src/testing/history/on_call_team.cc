@@ -195,7 +195,7 @@ env::awaitable<void> on_call_team::change(simulated_rule& rule) {
   } else {
     model.excused.add({begin_ms, far_future_ms});
   }
-  if (ends_rule) rule.ended_ms = now_ms();
+  if (ends_rule || rule.change == rule_change::remove_receiver) rule.ended_ms = now_ms();
   co_await edit(model.name, patch);
   if (rule.change == rule_change::mute && plan_.calm && !healed_at_) {
     model.muted = {world_.elapsed() + rule_change_time,
@@ -279,8 +279,9 @@ void on_call_team::heal() {
 // An alert is exempt if its sender's disk failed to save it, or was lost afterwards.
 std::string on_call_team::unended_alert() const {
   for (const simulated_rule& rule : rules_) {
-    if (rule.may_leave_alerts_open) continue;
     for (const notification& sent : alert_oracle(rule.history, skew_ms()).open_alerts()) {
+      const bool is_kept = rule.change == rule_change::remove_receiver && sent.receiver == "first";
+      if (rule.may_leave_alerts_open && !is_kept) continue;
       if (sent.is_unsaved || pager_.store_id(sent.sender) != sent.sender_id) continue;
       return rule.history.name + ": " + describe(sent) + ", has not been resolved";
     }
