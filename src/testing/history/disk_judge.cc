@@ -586,7 +586,12 @@ std::set<std::uint64_t> disk_judge::note_loss(std::size_t i) {
   if (cluster::has_store(nodes_.role(i))) {
     const holdings& h = refresh(i);
     auto& had = had_[h.id];
-    for (const auto& [id, copies] : h.copies) had.insert(id);
+    for (const auto& [id, copies] : h.copies) {
+      had.insert(id);
+      // A site may be wiped while it has the last replicas of expired lines (see only_in_site()).
+      const bool may_be_last = plan_.sites > 0 && book_.line_of(id) && expired_somewhere(id);
+      if (may_be_last && !record_elsewhere(id, i) && !objects_.has_listed(id)) book_.give_up(id);
+    }
   }
   holdings_.erase(i);
   if (!cluster::has_ingest(nodes_.role(i))) return {};
