@@ -579,7 +579,8 @@ void alert_evaluator::note_unfired(const live_alert& a, const measure& by,
     if (!was_due || was_covered || range.end > by.at || range.end <= period.begin) continue;
     REACHED("a rule found that its condition had been true during an interruption");
     unfired_.add(range);
-    unfired_.forget_before(by.at - unfired_kept_ms);
+    // The period may be much older than `by.at` if the process has been frozen since the last pass.
+    unfired_.forget_before(std::min(by.at, last_pass_) - unfired_kept_ms);
   }
 }
 

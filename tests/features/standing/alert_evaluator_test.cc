@@ -334,6 +334,21 @@ TEST_CASE(
   CHECK(judge.pending_notices().size() == 2);
 }
 
+TEST_CASE("alert: a condition that was waiting for -for is reported after a freeze of hours (A1)",
+          "[standing]") {
+  const std::int64_t written = start + 1;
+  alert_evaluator evaluator(parse_alert(R"({"more_than":0,"over":"5m","for":"2m"})").value(),
+                            start);
+  evaluator.add({ulid::make(written, 1, 1), "", "panic"}, written);
+  evaluator.pass_time(written + 1000, written, {});
+  REQUIRE(evaluator.take_unfired().empty());
+  evaluator.pass_time(written + 13 * 3'600'000, written, {});
+  CHECK(evaluator.firing().empty());
+  const time_range_set unfired = evaluator.take_unfired();
+  REQUIRE(unfired.all().size() == 1);
+  CHECK(unfired.last().begin == written);
+}
+
 TEST_CASE("alert: a new incident is reported if the last one may have been resolved meanwhile (A1)",
           "[standing]") {
   const std::int64_t second_line = GENERATE(15'000, 30'000);
