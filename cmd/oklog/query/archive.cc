@@ -112,6 +112,10 @@ env::awaitable<int> sort_archive(env::environment e, const query_options& o, que
   const query all = ranking_query(q);
   const answer_taker none{[](std::string_view) { return true; }};
   archive_answer answer = co_await a.search(all, none, &ranking);
+  if (ranking.table_as<sort_table>()->needs_natural_order()) {
+    ranking = make_ranking(sort_request_in(o)->in_natural_order(), q.extracted);
+    answer = co_await a.search(all, none, &ranking);
+  }
   sorted_lines lines(q, ranking, buffer_bytes);
   const answer_taker keep{.records = [&lines](const record_view& r) { lines.add(r); }};
   answer_printer to(o);

@@ -17,6 +17,7 @@ file_sorter::file_sorter(const sort_request& request, const extraction& extracte
     : field_(grouping::for_sorting(request, extracted)),
       reader_(field_),
       table_(request),
+      natural_table_(request.in_natural_order()),
       out_(out) {}
 
 void file_sorter::print(std::size_t, searched_piece& found) const {
@@ -39,7 +40,9 @@ bool file_sorter::take(std::size_t file, const searched_piece& found) {
     line_number_ += count_line_feeds(found.text.substr(counted, hit.begin - counted));
     counted = hit.begin;
     const ulid id{file, line_number_};
-    if (!table_.add_values(reader_.split(take_text(values)).front(), id)) continue;
+    const auto& fields = reader_.split(take_text(values));
+    const bool is_ranked = table_.add_values(fields.front(), id);
+    if (!natural_table_.add_values(fields.front(), id) && !is_ranked) continue;
     kept_[id] = {std::string(found.text.substr(hit.begin, hit.size)), found.labels};
     kept_bytes_ += hit.size + kept_line_overhead;
   }
@@ -52,6 +55,7 @@ bool file_sorter::take(std::size_t file, const searched_piece& found) {
 void file_sorter::drop_displaced_lines() {
   std::map<ulid, kept_line> needed;
   for (const ulid& id : table_.candidate_ids()) needed.insert(kept_.extract(id));
+  for (const ulid& id : natural_table_.candidate_ids()) needed.insert(kept_.extract(id));
   kept_ = std::move(needed);
   kept_bytes_ = 0;
   for (const auto& [id, line] : kept_) kept_bytes_ += line.text.size() + kept_line_overhead;
@@ -64,12 +68,13 @@ int file_sorter::finish() {
                     std::to_string(sorted_text_bytes_max >> 20) +
                     " MiB of memory. Request fewer lines with -m");
   }
-  for (const sort_key& key : table_.sorted_keys()) {
+  const sort_table& table = table_.needs_natural_order() ? natural_table_ : table_;
+  for (const sort_key& key : table.sorted_keys()) {
     const kept_line& line = kept_.at(key.id);
     if (!out_.show_match(key.id.hi, {line.text, key.id.lo}, line.labels)) break;
   }
   const int code = out_.finish();
-  print_sort_notes(table_.report(matches_));
+  print_sort_notes(table.report(matches_));
   return code;
 }
 

@@ -36,6 +36,7 @@ class file_sorter final : public grep_sink {
   const grouping field_;
   group_reader reader_;
   sort_table table_;
+  sort_table natural_table_;  // This is used instead if the values turn out to be versions.
   file_output& out_;
   std::map<ulid, kept_line> kept_;  // An ID consists of the file's index and the line's number.
   std::size_t kept_bytes_ = 0;

@@ -87,6 +87,8 @@ inline constexpr formats drop_reading_format = 1U << 30;
 inline constexpr formats label_rules_format = 1U << 31;
 // The node enforces sign-outs, and reads cookies that are named after their cluster (rule K79).
 inline constexpr formats sign_outs_format = label_rules_format;
+// A sort can rank values in natural order, as version numbers require. Capability only.
+inline constexpr formats natural_sort_format = label_rules_format;
 // All formats that this version can read. All 32 bits are in use.
 inline constexpr formats all_formats =
     labels_format | columns_format | search_format | documents_v2_format | classes_format |

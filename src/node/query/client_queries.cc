@@ -48,7 +48,12 @@ env::awaitable<void> client_queries::answer_sorted(query q, sort_request sorting
   if (!pass) co_return;
   const auto to = make_lines_writer(out, q, answer_writer::length::whole, env_.clock);
   sorted_answer sorted(env_.clock, matches_, slots_.tables(), pass->bytes(), *to);
-  co_await sorted.send(std::move(q), std::move(sorting));
+  const auto sorts_naturally = [](const cluster::member& m) {
+    return m.state == cluster::state::left ||
+           cluster::keeps_up(cluster::abilities_of(m.data).reads, cluster::natural_sort_format);
+  };
+  const bool may_use_natural_order = std::ranges::all_of(members_.others(), sorts_naturally);
+  co_await sorted.send(std::move(q), std::move(sorting), may_use_natural_order);
 }
 
 env::awaitable<void> client_queries::answer_records(query q, http::responder& out) {

@@ -4,9 +4,9 @@
 
 namespace oklog::node {
 
-env::awaitable<void> sorted_answer::send(query q, sort_request request) {
-  ranking_ = time_histogram({}, room_.charged(make_ranking(request, q.extracted).question()));
-  result<> sent = co_await rank_and_send(q);
+env::awaitable<void> sorted_answer::send(query q, sort_request request,
+                                         bool may_use_natural_order) {
+  result<> sent = co_await rank_and_send(q, std::move(request), may_use_natural_order);
   if (!sent && sent.error().code == errc::busy) {
     if (!has_body_) {
       (void)co_await to_.out().send_error(429, sent.error().what);
@@ -18,18 +18,31 @@ env::awaitable<void> sorted_answer::send(query q, sort_request request) {
   if (has_body_) co_await to_.end(covered_, stats_, std::move(sent));
 }
 
-env::awaitable<result<>> sorted_answer::rank_and_send(const query& q) {
+env::awaitable<result<>> sorted_answer::rank_and_send(const query& q, sort_request request,
+                                                      bool may_use_natural_order) {
   const query all = ranking_query(q);
-  bool fits = co_await room_.start();
+  const bool may_start = co_await room_.start();
+  CO_TRY(co_await rank_within_budget(all, request, may_start));
+  if (may_use_natural_order && ranking_.table_as<sort_table>()->needs_natural_order()) {
+    const sort_request natural = request.in_natural_order();
+    CO_TRY(co_await rank_within_budget(all, natural, true));
+  }
+  co_return co_await send_lines(q);
+}
+
+env::awaitable<result<>> sorted_answer::rank_within_budget(const query& q, sort_request request,
+                                                           bool may_start) {
+  ranking_ = time_histogram({}, room_.charged(make_ranking(request, q.extracted).question()));
+  bool fits = may_start;
   if (fits) {
-    CO_TRY_LET(fits, co_await rank(all));
+    CO_TRY_LET(fits, co_await rank(q));
   }
   if (!fits) {
     ranking_ = ranking_.fresh();
     CO_TRY(co_await room_.wait());
-    CO_TRY(co_await rank(all));  // The table now always fits.
+    CO_TRY(co_await rank(q));  // The table now always fits.
   }
-  co_return co_await send_lines(q);
+  co_return result<>{};
 }
 
 env::awaitable<result<bool>> sorted_answer::rank(const query& q) {

@@ -16,12 +16,16 @@ class sorted_answer {
                 std::size_t memory, answer_writer& to)
       : clock_(clock), sources_(sources), room_(tables), memory_(memory), to_(to) {}
 
-  env::awaitable<void> send(query q, sort_request request);
+  // `may_use_natural_order` must be false if any node is too old to support that order.
+  env::awaitable<void> send(query q, sort_request request, bool may_use_natural_order);
 
  private:
   // Returns false if the ranking does not fit in memory.
   env::awaitable<result<bool>> rank(const query& q);
-  env::awaitable<result<>> rank_and_send(const query& q);
+  // Replaces the ranking. If `may_start` is false, this first waits for memory.
+  env::awaitable<result<>> rank_within_budget(const query& q, sort_request request, bool may_start);
+  env::awaitable<result<>> rank_and_send(const query& q, sort_request request,
+                                         bool may_use_natural_order);
   env::awaitable<result<>> send_lines(const query& q);
 
   const env::clock& clock_;

@@ -95,7 +95,7 @@ grouping grouping::by_list(list_ptr list) {
 }
 
 grouping grouping::for_sorting(const sort_request& request, const extraction& extracted) {
-  grouping sorted = *make({}, extracted, {request.field});
+  grouping sorted = *make({}, extracted, {request.field_name()});
   sorted.sorting_ = request;
   return sorted;
 }

@@ -6,6 +6,25 @@
 #include "oklog/query/grouping.h"
 
 namespace oklog {
+namespace {
+
+constexpr std::string_view natural_prefix = "natural(";
+
+}  // namespace
+
+sort_request sort_request::in_natural_order() const {
+  return {std::string(natural_prefix) + field_name() + ")", ascending, limit};
+}
+
+bool sort_request::is_natural() const {
+  return field.size() > natural_prefix.size() + 1 && field.starts_with(natural_prefix) &&
+         field.ends_with(')');
+}
+
+std::string sort_request::field_name() const {
+  if (!is_natural()) return field;
+  return field.substr(natural_prefix.size(), field.size() - natural_prefix.size() - 1);
+}
 
 result<sort_request> sort_request::parse(std::string_view text, std::uint64_t limit) {
   text = trim(text);

@@ -4,11 +4,57 @@
 #include <cmath>
 
 #include "oklog/base/size_text.h"
+#include "oklog/base/text.h"
 #include "oklog/query/grouping.h"
 #include "oklog/query/terminal.h"
 #include "query/counts/packed_counts.h"
 
 namespace oklog {
+namespace {
+
+// A field is sorted in natural order if at least one line in this many has a version number.
+constexpr std::uint64_t lines_per_version_max = 10;
+
+std::string_view take_digit_run(std::string_view& text) {
+  const std::string_view digits(text.begin(), std::ranges::find_if_not(text, is_digit));
+  text.remove_prefix(digits.size());
+  return digits;
+}
+
+bool has_version_prefix(std::string_view text) {
+  return text.size() > 1 && text[0] == 'v' && is_digit(text[1]);
+}
+
+// Returns true for texts that begin like v2, 2.14.0 or 2.14-rc1.
+bool is_version_number(std::string_view text) {
+  if (has_version_prefix(text)) return true;
+  if (take_digit_run(text).empty() || !text.starts_with('.')) return false;
+  text.remove_prefix(1);
+  if (take_digit_run(text).empty() || text.size() < 2) return false;
+  return is_digit(text[1]) ? text[0] == '.' : text[0] == '-';
+}
+
+// Returns a key whose byte order is the natural order. Each number is preceded by its length.
+std::string natural_sort_key(std::string_view text) {
+  constexpr std::size_t length_max = 127;
+  if (has_version_prefix(text)) text.remove_prefix(1);
+  std::string key;
+  while (!text.empty()) {
+    if (!is_digit(text.front())) {
+      key += text.front();
+      text.remove_prefix(1);
+      continue;
+    }
+    const std::string_view number = trim_left(take_digit_run(text), "0");
+    key += '0';
+    key += static_cast<char>(std::min(number.size(), length_max));
+    key += number;
+  }
+  key.resize(cut_value(key).size());
+  return key;
+}
+
+}  // namespace
 
 // Parses each distinct value once, and decodes a block's IDs only if one of its lines is ranked.
 class sort_table::column_sorter final : public column_sink {
@@ -69,12 +115,13 @@ class sort_table::column_sorter final : public column_sink {
 sort_table::sort_table(sort_request request)
     : request_(std::move(request)),
       order_{request_.ascending},
-      parser_({.name = request_.field, .numbers = true}) {}
+      parser_({.name = request_.field, .numbers = !request_.is_natural()}) {}
 
 void sort_table::read_values(std::span<const std::string_view> values,
                              std::vector<line_value>& to) {
   if (values.size() > 1 && values.back() == more_values) values = values.first(values.size() - 1);
   const std::ptrdiff_t first = std::ssize(to);
+  const bool natural = request_.is_natural();
   for (const std::string_view text : values) {
     parsed_.clear();
     parser_.parse(text, parsed_);
@@ -83,7 +130,8 @@ void sort_table::read_values(std::span<const std::string_view> values,
       if (item.unit) {
         next.kind = item.unit == calc_unit::seconds ? durations : amounts;
       } else {
-        next.value.text = text;
+        next.value.text = natural ? natural_sort_key(text) : std::string(text);
+        next.items = is_version_number(text) ? 1 : 0;
       }
       const auto same = std::find_if(to.begin() + first, to.end(),
                                      [&](const line_value& v) { return v.kind == next.kind; });
@@ -91,7 +139,7 @@ void sort_table::read_values(std::span<const std::string_view> values,
         to.push_back(std::move(next));
         continue;
       }
-      ++same->items;
+      same->items += next.items;
       same->has_size = same->has_size || next.has_size;
       if (order_.precedes(next.value, same->value)) same->value = std::move(next.value);
     }
@@ -221,6 +269,12 @@ std::size_t sort_table::bytes() const {
   return all;
 }
 
+bool sort_table::needs_natural_order() const {
+  const std::uint64_t versions = rankings_[texts].items;
+  return versions > 0 && versions * lines_per_version_max >= lines_with_field_ &&
+         !request_.is_natural() && request_.in_natural_order().field.size() <= group_name_bytes_max;
+}
+
 std::vector<sort_key> sort_table::sorted_keys() const {
   std::vector<sort_key> keys = rankings_[result_kind()].heap;
   std::sort(keys.begin(), keys.end(), order_);
@@ -247,7 +301,7 @@ std::optional<sort_value> sort_table::value_in(std::span<const std::string_view>
 json sort_table::report(std::uint64_t matches) const {
   const ranking& ranked = rankings_[result_kind()];
   const std::array<const char*, kinds> names{has_size_ ? "size" : "number", "duration", "text"};
-  json all{{"field", request_.field},
+  json all{{"field", request_.field_name()},
            {"kind", ranked.lines == 0 ? "none" : names[result_kind()]},
            {"matches", matches},
            {"lines", ranked.lines},

@@ -20,6 +20,12 @@ struct sort_request {
   // Parses FIELD, FIELD:asc or FIELD:desc. Fails with `invalid`, also if the limit is out of range.
   static result<sort_request> parse(std::string_view text, std::uint64_t limit);
   std::string text() const { return field + (ascending ? ":asc" : ":desc"); }
+
+  // In natural order, all values are compared as text, except that runs of digits are compared as
+  // numbers. A request for this order has the field "natural(NAME)".
+  sort_request in_natural_order() const;
+  bool is_natural() const;
+  std::string field_name() const;  // Returns the name without "natural()".
 };
 
 }  // namespace oklog

@@ -63,6 +63,9 @@ class sort_table final : public aggregate {
   std::size_t bytes() const override;
 
   sort_order order() const { return order_; }
+  // Returns true if so many values are version numbers, such as 2.14.0, that the lines should be
+  // ranked again in natural order. The result is meaningless if a node up to 0.7.0 contributed.
+  bool needs_natural_order() const;
   // Returns the keys of the result, in order.
   std::vector<sort_key> sorted_keys() const;
   // Returns the IDs of all lines that may still be in the result when more lines have been added.
@@ -85,7 +88,7 @@ class sort_table final : public aggregate {
   };
   struct ranking {
     std::uint64_t lines = 0;
-    std::uint64_t items = 0;
+    std::uint64_t items = 0;     // Among texts, only version numbers are counted.
     std::vector<sort_key> heap;  // The key that comes last in the result is at the front.
   };
 

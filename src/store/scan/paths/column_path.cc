@@ -66,7 +66,7 @@ aggregate_columns::aggregate_columns(const scan_plan& plan)
   fields_.reserve(by_->asked().size());
   for (std::size_t i = 0; i < by_->first_field(by_->names().size()); ++i)
     fields_.emplace_back(*by_, i, false);
-  if (by_->sorting()) fields_.emplace_back(*by_, 0, true);
+  if (by_->sorting()) fields_.emplace_back(*by_, 0, !by_->sorting()->is_natural());
   if (only_counts_) return;
   for (const calc_field& measured : plan.empty.question().calc->fields()) {
     const bool needs_values = measured.distinct || !measured.condition.empty() || by_->combines();
