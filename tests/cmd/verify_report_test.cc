@@ -55,6 +55,16 @@ TEST_CASE("verify: equal copies are sound", "[cmd]") {
   CHECK(report_json(in, r)["compared"] == 2);
 }
 
+TEST_CASE("verify: the verdict is not \"sound\" if no replicas could be compared", "[cmd]") {
+  verify_input in;
+  in.factor = 2;
+  in.stores = {store("A", {copy(10, 5, 1, false)}), store("B", {copy(10, 5, 1)})};
+  const verify_report r = compare(in);
+  CHECK(exit_code(r) == 0);
+  CHECK(!has(report_text(in, r), "sound"));
+  CHECK(has(report_text(in, r), "no replicas were compared, because all partitions are still"));
+}
+
 TEST_CASE("verify: copies of equal count and other digest differ, and are named", "[cmd]") {
   verify_input in = two_equal();
   in.stores[1].held->partitions[1].digest.sum.lo = 3;

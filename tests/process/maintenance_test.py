@@ -40,7 +40,8 @@ class Maintenance(ClusterCase):
         oklog.until(lambda: self.ask("status").returncode == 0, "all to be well")
         sound = self.ask("verify", "-fast")
         self.assertEqual(sound.returncode, 0, sound.stdout)
-        self.assertIn(b"sound: ", sound.stdout)
+        # The verdict is "sound" only once a partition is at rest and can be compared.
+        self.assertRegex(sound.stdout, rb"replicas of [1-9].*\nsound: |replicas of 0 .*\nno damage was found")
         store, file = next((n, os.path.join(d, f)) for n in self.nodes for d, _, files in os.walk(n.where)
                            for f in files if "-s0" in f and f.endswith(".flushed"))
         with open(file, "r+b") as f:
@@ -100,12 +101,13 @@ class Maintenance(ClusterCase):
 
 
 class Lone(oklog.Case):
-    def test_a_lone_store_is_sound_and_cannot_be_drained(self):
+    def test_a_lone_store_passes_verification_and_cannot_be_drained(self):
         n = self.node("-ingest.segment-flush-age", "200ms").start()
         n.forward(b"tea\n" * 100)
         oklog.until(lambda: not n.waiting_segments(), "the store to take everything")
         done = oklog.run("verify", "-fast", "-store", n.api)
         self.assertEqual(done.returncode, 0, done.stdout)
+        self.assertIn(b"no replicas were compared, because the replication factor is 1", done.stdout)
         name = json.loads(n.get("/-/cluster")[2])["self"]
         refused = oklog.run("drain", "-store", n.api, name)
         self.assertEqual(refused.returncode, 1)

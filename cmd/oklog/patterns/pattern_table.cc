@@ -109,8 +109,12 @@ std::vector<std::string> pattern_notes(const ordered_json& answer) {
   const std::uint64_t shown = list_in(answer, "patterns").size();
   const std::uint64_t all = count_in(answer, "distinct");
   if (shown < all) {
-    notes.push_back("showing " + with_commas(shown) + " of " + with_commas(all) +
-                    " patterns. Use -m to show up to 1,000");
+    const std::string advice = shown < patterns_shown_max
+                                   ? ". Use -m to show up to " + with_commas(patterns_shown_max)
+                                   : ", which is the maximum. To see the others, narrow the search "
+                                     "or choose another order with -sort";
+    notes.push_back("showing " + with_commas(shown) + " of " + with_commas(all) + " patterns" +
+                    advice);
   }
   if (const std::uint64_t lines = count_in(answer, "ungrouped"); lines > 0) {
     notes.push_back(with_commas(lines) + " lines were not grouped because there are too many " +

@@ -10,6 +10,8 @@
 
 namespace oklog::cmd {
 
+inline constexpr std::uint64_t patterns_shown_max = 1000;
+
 // Terminal output has sparklines and ages. Piped output has exact times, and CSV adds an example.
 std::string pattern_table(const ordered_json& answer, table_look look, wall_time now);
 // Returns notes on how much the table omits and on how reliably new patterns were identified.

@@ -15,7 +15,6 @@ namespace oklog::cmd {
 namespace {
 
 constexpr std::uint64_t patterns_bytes_max = std::uint64_t{16} * 1024 * 1024;
-constexpr std::uint64_t patterns_shown_max = 1000;
 
 struct patterns_options {
   std::string sort = "rare";

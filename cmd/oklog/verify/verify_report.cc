@@ -174,9 +174,19 @@ ordered_json bucket_json(const verified_store& s, bool read) {
           {"damaged", std::move(damaged)}};
 }
 
+std::string reason_for_no_comparison(const verify_input& in, const verify_report& r) {
+  if (r.partitions == 0) return "the stores hold no partitions";
+  if (in.factor == 1) return "the replication factor is 1";
+  return "all partitions are still being written or merged. Run this command again later";
+}
+
 std::string verdict(const verify_input& in, const verify_report& r) {
   switch (exit_code(r)) {
     case exit_done:
+      if (r.compared == 0) {
+        return "no damage was found, but no replicas were compared, because " +
+               reason_for_no_comparison(in, r) + "\n";
+      }
       return "sound: all replicas were read, and all those that could be compared are identical\n";
     case exit_partial:
       if (!r.under_replicated.empty()) {
