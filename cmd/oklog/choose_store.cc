@@ -109,6 +109,7 @@ std::optional<std::string> choose_store(const flags& f, command_caller& self, st
   for (auto node = all.begin(); node != (none ? all.end() : chosen); ++node) {
     report.append("\n  ").append(printable(node->address)).append(": ").append(node->why);
   }
+  if (none) report += "\nCheck that oklog is running there, and that the addresses are correct.";
   if (none || chosen != all.begin()) (void)say(f.verb().c_str(), report, exit_done);
   if (none && otherwise == if_no_store::fail) return std::nullopt;
   self.expect(chosen->url);

@@ -6,6 +6,7 @@
 #include "cmd/oklog/access/login.h"
 #include "cmd/oklog/access/saved_logins.h"
 #include "cmd/oklog/erase_secret.h"
+#include "cmd/oklog/flag_places.h"
 #include "cmd/oklog/progress.h"
 #include "oklog/access/token.h"
 #include "oklog/base/text.h"
@@ -35,7 +36,10 @@ result<std::string> read_token(std::string_view text, const std::string& source)
 
 result<std::string> read_token_file(env::filesystem& fs, const std::string& path) {
   auto text = env::read_secret_file(fs, path, access::authorization_bytes_max);
-  if (!text) return fail(text.error().code, "cannot read the token: " + text.error().what);
+  if (!text) {
+    return fail(text.error().code,
+                place_of_flag("token.file", path) + "cannot read the token: " + text.error().what);
+  }
   return read_token(*text, excerpt(path));
 }
 
@@ -68,9 +72,11 @@ result<command_caller::secrets> command_caller::load() const {
   TRY(load_login(s));
   if (given_.ca.empty()) return s;
   auto authorities = env::read_given_file(env_.fs, given_.ca, authorities_bytes_max);
-  if (!authorities) return with_context("-tls.ca", authorities.error());
+  if (!authorities) return at_flag("tls.ca", authorities.error());
   auto keys = env::read_tls_keys({"", "", std::move(*authorities)});
-  if (!keys) return with_context("-tls.ca " + excerpt(given_.ca), keys.error());
+  if (!keys) {
+    return with_context(place_of_flag("tls.ca") + "-tls.ca " + excerpt(given_.ca), keys.error());
+  }
   s.keys = std::move(*keys);
   return s;
 }

@@ -8,6 +8,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "cmd/oklog/flag_places.h"
 #include "oklog/base/text.h"
 #include "oklog/base/utf16.h"
 #include "oklog/env/real.h"
@@ -104,9 +105,27 @@ bool is_early_switch_on(const char* name, const std::vector<input::config_flag>&
   return is_switched_on(value);
 }
 
-std::string place_of_setting(const std::string& path, const input::config_flag& f) {
+std::string line_of_setting(const std::string& path, const input::config_flag& f) {
   return path + ": " + (f.file.empty() ? "" : f.file + ": ") + "line " + std::to_string(f.line) +
-         ": " + f.name;
+         ": ";
+}
+
+std::string place_of_setting(const std::string& path, const input::config_flag& f) {
+  return line_of_setting(path, f) + f.name;
+}
+
+// The command line comes first, so that an error never blames the file for a typed value.
+std::vector<flag_place> places_of_flags(const std::string& path, const input::agent_config& config,
+                                        const typed_flags& typed, const flags& known) {
+  std::vector<flag_place> places;
+  for (const input::config_flag& f : config.flags) {
+    const std::string name = f.name.empty() ? "ingesters" : known.spelt(f.name);
+    const bool replaces = !f.name.empty() && !known.is_repeatable(name);
+    places.insert(replaces ? places.begin() : places.end(),
+                  {name, f.value, line_of_setting(path, f)});
+  }
+  for (const auto& [name, value] : typed) places.insert(places.begin(), {name, value, ""});
+  return places;
 }
 
 result<> take_settings(const std::string& path, const input::agent_config& config,
@@ -189,6 +208,7 @@ result<> read_config_file(const std::string& path, const typed_flags& typed, fla
       reads_inputs && is_early_switch_on(config_check_flag, config->flags, typed, known);
   if (!to.mistakes.empty() && (checks || !taken)) return fail(errc::invalid, to.mistakes.front());
   TRY(taken);
+  set_flag_places(places_of_flags(path, *config, typed, known));
   to.doubts = config->doubts;
   // Add the warnings to flag errors, because an invalid flag ends the process before it has a log.
   for (const std::string& doubt : to.doubts) known.add_to_errors("Note: " + doubt);
@@ -214,6 +234,7 @@ result<configured_words> with_config(const std::vector<std::string>& args, flags
   }
   configured_words out;
   if (only_described()) return out;
+  set_flag_places({});
   const std::string path = named_config(args, known);
   const typed_flags typed = known.peek(args);
   // A config in etcd defines only inputs, because it may change at any time and flags cannot.

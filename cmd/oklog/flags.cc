@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "cmd/oklog/flag_places.h"
 #include "cmd/oklog/manual/help.h"
 #include "cmd/oklog/progress.h"
 #include "cmd/oklog/spelling.h"
@@ -105,6 +106,49 @@ std::optional<std::string_view> flag_text(const std::string& arg) {
   return std::string_view(arg).substr(arg[1] == '-' ? 2 : 1);
 }
 
+// A flag that oklog accepts although it has no flag of that name, such as -since.
+struct guessed_flag {
+  std::string name;  // This is empty if the guess has no effect.
+  result<std::string> value;
+  bool takes_next = false;  // True if the next argument is its value.
+};
+
+std::optional<accepted_flag> accept_in(const flags& f, std::string_view typed,
+                                       std::string_view next) {
+  return accept_flag(f.verb(), typed, next, [&f](std::string_view name) { return f.has(name); });
+}
+
+// REQUIRES: args[at] begins with a dash.
+std::optional<guessed_flag> read_guess(const flags& f, const std::vector<std::string>& args,
+                                       std::size_t at) {
+  std::string_view value = *flag_text(args[at]);
+  const bool joined = value.find('=') != value.npos;
+  const std::string typed(take_until(value, '='));
+  const bool has_next = !joined && at + 1 < args.size();
+  if (has_next) value = args[at + 1];
+  const std::optional<accepted_flag> meant = accept_in(f, typed, value);
+  if (!meant) return std::nullopt;
+  const std::string name(meant->name);
+  std::string text(meant->value);
+  if (meant->takes_value()) {
+    if (!joined && !has_next) {
+      return guessed_flag{name, fail(errc::invalid, "flag needs an argument: -" + typed)};
+    }
+    return guessed_flag{name, text.replace(text.find("{}"), 2, value), has_next};
+  }
+  const bool is_switch = text.empty() && !name.empty();
+  if (is_switch) return guessed_flag{name, std::string(joined ? value : "true")};
+  if (joined) return guessed_flag{name, fail(errc::invalid, "-" + typed + " accepts no value")};
+  return guessed_flag{name, text};
+}
+
+// Remembers how a flag was last typed.
+struct flag_use {
+  std::string spelling;
+  std::string value;
+  bool guessed = false;
+};
+
 // While facts_of() asks, flags are not read but described here.
 command_facts* described = nullptr;
 
@@ -201,7 +245,7 @@ void flags::add(const std::string& name, std::string& value, const std::string& 
 void flags::add_parsed(const std::string& name, const std::string& preset, const std::string& help,
                        std::function<result<>(const std::string&)> read, bool takes_value) {
   auto checked = [name, read](const std::string& text) {
-    if (auto r = read(text); !r) throw CLI::ValidationError("-" + name + ": " + r.error().what);
+    if (auto r = read(text); !r) throw CLI::ValidationError(at_flag(name, r.error()).what);
   };
   declare(name, preset, help, app_.add_option_function<std::string>("--" + name, checked, help),
           takes_value)
@@ -249,8 +293,14 @@ void flags::add_bytes(const std::string& name, std::uint64_t& value, const std::
 
 void flags::add(const std::string& name, std::optional<std::uint64_t>& value,
                 const std::string& help) {
-  add_parsed(name, "", help, [&value](const std::string& text) -> result<> {
-    TRY_LET(value, parse_count(text));
+  const bool resembles_grep = name == "n" && verb_ == "query";
+  add_parsed(name, "", help, [&value, resembles_grep](const std::string& text) -> result<> {
+    const result<std::uint64_t> count = parse_count(text);
+    if (!count && resembles_grep) {
+      return fail(errc::invalid, count.error().what + ". This flag shows the last N lines. For " +
+                                     "line numbers in files, use `oklog grep -n`");
+    }
+    TRY_LET(value, count);
     return {};
   });
   lines_.back().number = true;
@@ -369,6 +419,10 @@ std::optional<flags::bundle> flags::read_letters(std::string_view letters) const
   bundle out;
   for (std::size_t i = 0; i < letters.size(); ++i) {
     const line* known = find(letters.substr(i, 1));
+    // grep's -E is often combined with other letters, as in -iE.
+    if (!known && letters.size() > 1 && letters[i] == 'E' && accept_in(*this, "E", "")) {
+      known = find("regex");
+    }
     if (!known) return std::nullopt;
     if (!known->takes_value) {
       out.emplace_back(known->name, "true");
@@ -423,6 +477,7 @@ result<std::vector<std::string>> flags::normalise(const std::vector<std::string>
   std::vector<std::string> out;
   bool ended = false;  // by "--"
   std::map<std::string, std::size_t> times_typed;
+  std::map<std::string, flag_use> last_use;
   for (std::size_t i = 0; i < args.size(); ++i) {
     if (!ended && args[i] == "--") {
       ended = true;
@@ -438,10 +493,18 @@ result<std::vector<std::string>> flags::normalise(const std::vector<std::string>
       help_wanted_ = true;
       return out;
     }
-    const auto read = read_argument(args[i]);
-    if (!read) {
-      const std::string name(text->substr(0, text->find('=')));
-      return fail(errc::invalid, "flag provided but not defined: -" + name + hint(name));
+    const std::string spelling(text->substr(0, text->find('=')));
+    auto read = read_argument(args[i]);
+    const bool guessed = !read;
+    if (guessed) {
+      auto guess = read_guess(*this, args, i);
+      if (!guess) {
+        return fail(errc::invalid, "flag provided but not defined: -" + spelling + hint(spelling));
+      }
+      TRY_LET(std::string value, std::move(guess->value));
+      if (guess->takes_next) ++i;
+      if (guess->name.empty()) continue;
+      read = bundle(1, {guess->name, std::move(value)});
     }
     for (auto [name, value] : *read) {
       const bool preset = i < presets_;
@@ -450,7 +513,15 @@ result<std::vector<std::string>> flags::normalise(const std::vector<std::string>
       if (find(name)->respelt) {
         TRY(respell_output(name, *value));
       }
-      if (!preset && ++times_typed[name] == 2) {
+      const auto earlier = last_use.find(name);
+      const bool repeats_guess = earlier != last_use.end() && (guessed || earlier->second.guessed);
+      if (repeats_guess && earlier->second.value != *value && !is_repeatable(name)) {
+        return fail(errc::invalid, "-" + earlier->second.spelling + " and -" + spelling +
+                                       " give different values to -" + name +
+                                       ". Remove one of them");
+      }
+      if (!preset) last_use[name] = {spelling, *value, guessed};
+      if (!preset && !repeats_guess && ++times_typed[name] == 2) {
         if (name == "formats" && !is_repeatable(name)) {
           return fail(errc::invalid,
                       "-formats can be given only once. One file can hold several formats, "
@@ -462,6 +533,12 @@ result<std::vector<std::string>> flags::normalise(const std::vector<std::string>
       out.insert(out.end(), {"--" + name, *value});
     }
   }
+  if (last_use.contains("v") && last_use["q"].guessed) {
+    say(verb_.c_str(),
+        "-v prints details of the request. To exclude lines, use -not instead of -" +
+            last_use["q"].spelling,
+        exit_done);
+  }
   return out;
 }
 
@@ -469,7 +546,8 @@ std::size_t flags::first_word(const std::vector<std::string>& args) const {
   for (std::size_t i = 0; i < args.size(); ++i) {
     if (!flag_text(args[i])) return i;
     const auto read = read_argument(args[i]);
-    if (read && !read->back().second) ++i;
+    const auto guess = read ? std::nullopt : read_guess(*this, args, i);
+    if ((read && !read->back().second) || (guess && guess->takes_next)) ++i;
   }
   return args.size();
 }
@@ -539,7 +617,13 @@ std::string flags::variable(std::string_view name) const {
 }
 
 int flags::wrong(const std::string& name, const std::string& why) const {
-  return say(verb_.c_str(), "-" + name + ": " + why + error_notes_, exit_usage);
+  return wrong_value(name, std::nullopt, why);
+}
+
+int flags::wrong_value(const std::string& name, std::optional<std::string_view> value,
+                       const std::string& reason) const {
+  const std::string message = place_of_flag(name, value) + "-" + name + ": " + reason;
+  return say(verb_.c_str(), message + error_notes_, exit_usage);
 }
 
 bool flags::is_repeatable(std::string_view name) const {

@@ -125,6 +125,9 @@ class flags {
   std::string variable(std::string_view name) const;
   // Says what is wrong with the value of -name; returns exit_usage.
   int wrong(const std::string& name, const std::string& why) const;
+  // Like wrong(), but names the line of this value if the -config file has a list of values.
+  int wrong_value(const std::string& name, std::optional<std::string_view> value,
+                  const std::string& reason) const;
   // Adds a line to every later error about a flag's value.
   void add_to_errors(const std::string& line) { error_notes_.append("\n").append(line); }
   bool is_repeatable(std::string_view name) const;

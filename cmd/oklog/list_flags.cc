@@ -4,6 +4,7 @@
 #include <fstream>
 #include <iostream>
 
+#include "cmd/oklog/local_node.h"
 #include "cmd/oklog/pattern_flags.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/verbs.h"
@@ -104,7 +105,7 @@ env::awaitable<result<>> hand_over_list(http::client by, std::string node, list_
   if (sent) co_return sent;
   const errc code = sent.error().code;
   if (code == errc::not_found) co_return fail(code, too_old_for("-list"));
-  co_return fail(code, "cannot send the list: " + sent.error().what);
+  co_return fail(code, "cannot send the list: " + with_advice_if_refused(sent.error()).what);
 }
 
 }  // namespace oklog::cmd

@@ -183,6 +183,10 @@ int run(std::vector<std::string> args) {
     std::fputs(usage().c_str(), stdout);
     return exit_done;
   }
+  if (const auto meant = accepted_command(first); !meant.empty()) {
+    first = meant.front();
+    args.insert(args.begin(), meant.begin() + 1, meant.end());
+  }
   if (first == "completion") return run_completion(args, describe_all());
   if (first == "manual") return run_manual(args, describe_all());
   const verb* v = find_verb(first);

@@ -11,6 +11,12 @@ void declare_masks(flags& f, text_rules& rules) {
 
 std::optional<int> read_masks(const flags& f, const text_rules& rules,
                               std::shared_ptr<const text_filter>& to) {
+  for (const std::string& mask : rules.masks) {
+    text_rules one;
+    one.masks = {mask};
+    const auto valid = make_text_filter(one);
+    if (!valid) return f.wrong_value("mask", mask, valid.error().what);
+  }
   auto filter = make_text_filter(rules);
   if (!filter) return f.wrong("mask", filter.error().what);
   to = std::move(*filter);

@@ -261,7 +261,14 @@ std::optional<int> check(const flags& f, const pattern_flags& p, warning_level l
     return f.wrong("extract", e.error().what);
   }
   if (const auto w = where_clause::make(p.where, p.ignore_case, p.extracted()); !w) {
-    return f.wrong("where", message_without_key(w.error()));
+    const auto joins_conditions = [](const std::string& text) {
+      const std::string lower = fold_ascii(text);
+      return lower.find(" and ") != lower.npos || lower.find(" or ") != lower.npos;
+    };
+    const char* const advice = std::ranges::any_of(p.where, joins_conditions)
+                                   ? ". To combine conditions, use -search instead of -where"
+                                   : "";
+    return f.wrong("where", message_without_key(w.error()) + advice);
   }
   if (const auto all = p.conditions(); !all) return f.wrong("search", all.error().what);
   if (has_stray_regex_flag(p)) {

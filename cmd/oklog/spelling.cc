@@ -9,6 +9,7 @@
 #include "oklog/base/ascii.h"
 #include "oklog/base/edit_distance.h"
 #include "oklog/base/text.h"
+#include "oklog/base/time.h"
 #include "oklog/env/container.h"
 #include "oklog/query/terminal.h"
 
@@ -31,13 +32,13 @@ constexpr std::string_view anywhere;  // Excludes grep, whose flags have other m
 constexpr std::string_view searches = "q where";
 
 constexpr synonym synonyms[] = {
-    {as_command, "search find get show print", "query"},
-    {as_command, "log", "logs"},
+    {as_command, "get show print", "query"},
     {as_command, "follow watch listen streams", "stream"},
     {as_command, "send push ship load collect upload", "forward"},
     {as_command, "start run serve server node daemon", "ingeststore"},
     {as_command, "nodes cluster peers ps", "members"},
-    {as_command, "ping check info top df", "status"},
+    {as_command, "ping check info df", "status"},
+    {as_command, "top", "status", " To count lines by a field, use \"oklog query -top FIELD\"."},
     {as_command, "healthcheck", "health"},
     {as_command, "delete del remove rm purge wipe redact", "erase",
      " That command permanently deletes lines. To remove a node, use \"oklog forget NAME\". To "
@@ -53,15 +54,20 @@ constexpr synonym synonyms[] = {
     {as_command, "output outputs sink sinks", "standing", " That command manages outputs."},
     {as_command, "s3 archive", "bucket"},
     {as_command, "hold evidence investigate", "case"},
-    {as_command, "diff compare anomalies", "changes"},
+    {as_command, "diff compare", "changes"},
     {as_command, "auth user users access password", "token"},
     {as_command, "signin signon sso", "login"},
     {as_command, "signout", "logout"},
     {as_command, "cert certs certificate certificates ssl", "tls"},
-    {as_command, "ls list index indexes indices", "topics"},
-    {as_command, "sort slowest", "query -sort FIELD"},
-    {as_command, "schema keys columns describe", "fields"},
-    {as_command, "count", "query -c"},
+    {as_command, "ls list index", "topics"},
+    {as_command, "sort slowest slow", "query -sort FIELD",
+     " To list the fields, run \"oklog fields\"."},
+    {as_command, "keys describe", "fields"},
+    {as_command, "errors", "query -where 'level>=error'"},
+    {as_command, "histogram timechart rate", "query -every 1m"},
+    {as_command, "stats calc aggregate percentile", "query -calc 'p95(FIELD)' -by FIELD",
+     " To count lines per minute, use \"oklog query -every 1m\". For the cluster's statistics, use "
+     "\"oklog status\"."},
     {as_command, "migrate", "import"},
     {as_command, "decommission", "drain"},
     {as_command, "fsck", "verify"},
@@ -75,25 +81,37 @@ constexpr synonym synonyms[] = {
     {"query logs tail", "host", "",
      "; did you mean -store (the node to connect to), or -where host=NAME?"},
     {"query", "H I L R h l r s w x", "", "; for grep's flags, use oklog grep"},
-    {"query", "sort-by sortby order-by orderby slowest", "sort"},
-    {"query", "group-by groupby group", "by"},
-    {"query", "desc descending", "",
-     "; -sort FIELD prints the highest values first, and -order desc the newest lines"},
-    {"query", "asc ascending", "", "; for the lowest values, use -sort FIELD:asc"},
-    {"query", "sum avg average mean min max median percentile p50 p90 p95 p99", "",
-     "; use -calc with a function, as in -calc 'sum(bytes)' or -calc 'p95(took)'"},
+    {"query", "slowest slow longest largest", "",
+     "; give the field to sort by, as in -sort took -m 10. To list the fields, run `oklog fields`"},
+    {"query", "min max", "",
+     "; use -m N to limit the lines, -from 5m to set the time range, or -calc 'max(FIELD)'"},
+    {"query", "sum avg average mean median p50 p75 p90 p95 p99 percentile quantile agg aggregate",
+     "", "; use -calc with a function, as in -calc 'sum(bytes)' or -calc 'p95(took)' -by path"},
+    {"query", "histogram timechart per interval step bucket span", "",
+     "; to count lines per minute, use -every 1m. To count them by a field, use -top FIELD"},
+    {"query logs tail", "count", "", "; use -c to count the lines, or -m N to print the first N"},
+    {"query logs tail stream", "or", "", "; to match either of two terms, use -search 'a OR b'"},
+    {"tail", "head first", "", "; to show the first N lines, use oklog query -m N"},
+    {"keep retention", "days hours period duration time for ttl keep retain set age max-age", "",
+     "; give the topic and the period, as in `oklog retention default -disk 30d`"},
+    {"keep retention", "topic", "",
+     "; give the topic as an argument, as in `oklog retention default -disk 30d`"},
+    {"erase", "before older-than", "",
+     "; use -to, as in `oklog erase -topic default -to 30d` for lines older than 30 days"},
+    {"erase", "y f force confirm", "yes"},
+    {"erase", "match matching contains text", "q"},
     {"query", "distinct unique uniq", "",
      "; use -calc 'count(distinct FIELD)' to count the values, or -top FIELD to list them"},
+    {"query", "rate", "",
+     "; use -every 1m for lines per minute, or -calc 'percent(status>=500)' for a share of them"},
     {"query alert", "rate ratio percent error-rate", "",
      "; for a share of the lines, use -calc 'percent(status>=500)'"},
     {"alert", "hours between schedule when active business-hours working-hours quiet-hours", "",
      "; give the hours in which the rule may fire, as in -during 'Mon-Fri 08:00-20:00'"},
     {"alert", "timezone time-zone tz", "zone"},
     {"logs tail", "sort", "", "; did you mean -order desc, or oklog query -sort FIELD?"},
-    {"query", "F", "", "; patterns are literal unless -regex is given"},
     {"stream", "from since n tail", "",
      "; to show stored lines before new ones, use oklog query -f"},
-    {"stream", "f", "", "; oklog stream always follows new lines, so leave this flag out"},
     {"forward", "f files", "",
      "; use -file FILE to follow a file, or `oklog forward FILE` to send it once"},
     {"forward", "addr host server store", "",
@@ -105,14 +123,10 @@ constexpr synonym synonyms[] = {
     {anywhere, "head limit max-count", "m"},
     {anywhere, "follow", "f"},
     {anywhere, "grep e g pattern filter search", "q"},
-    {anywhere, "count", "c"},
     {anywhere, "ignore-case", "i"},
     {anywhere, "output format", "o"},
     {anywhere, "verbose", "v"},
     {anywhere, "invert-match", "invert"},
-    {anywhere, "after-context", "A"},
-    {anywhere, "before-context", "B"},
-    {anywhere, "timestamps", "time"},
     {anywhere, "E P regexp extended-regexp", "regex"},
     {anywhere, "host server", "store"},
     {anywhere, "host port listen bind", "api"},
@@ -145,13 +159,114 @@ constexpr synonym synonyms[] = {
     {anywhere, "facility", searches, "; did you mean -where facility=NAME?"},
     {anywhere, "user", searches, "; did you mean -where user=NAME?"},
     {anywhere, "r reverse", searches, "; did you mean -order desc?"},
-    {"query logs tail stream", "raw", "", "; did you mean -o raw?"},
-    {"query logs tail patterns", "csv", "", "; did you mean -o csv?"},
     {anywhere, "fixed-strings", searches, "; patterns are literal unless -regex is given"},
     {anywhere, "xe", searches, "; to see the most recent lines, use oklog tail"},
     {anywhere, "no-pager", searches, "; oklog does not use a pager, so leave it out"},
     {anywhere, "all-containers", searches,
      "; oklog shows all containers by default, so leave it out"},
+};
+
+// These commands only read. A command that changes anything never accepts a guess.
+constexpr std::string_view reading_commands =
+    "query tail logs stream patterns changes fields topics labels";
+
+constexpr std::pair<std::string_view, std::string_view> command_guesses[] = {
+    {"search find", "query"}, {"count", "query -c"},         {"log", "logs"},
+    {"anomalies", "changes"}, {"indexes indices", "topics"}, {"schema columns", "fields"}};
+
+bool is_any_value(std::string_view) {
+  return true;
+}
+
+bool is_interval(std::string_view value) {
+  return !interval_meant(value).empty();
+}
+
+bool is_field_like(std::string_view value) {
+  return !value.empty() && !is_digit(value.front()) && value.front() != '-';
+}
+
+bool is_not_count(std::string_view value) {
+  return !all_digits(value);
+}
+
+// The first row applies whose flag exists in the command and that accepts the value.
+struct flag_guess {
+  std::string_view typed;
+  accepted_flag meant;
+  bool (*accepts)(std::string_view value) = is_any_value;
+  std::string_view commands = reading_commands;
+};
+
+constexpr flag_guess flag_guesses[] = {
+    // These guesses set the time range.
+    {"since since-time start begin newer-than S", {"from", "{}"}},
+    {"until end older-than U", {"to", "{}"}},
+    {"last past", {"from", "{}"}, is_not_count},
+    {"today", {"from", "today"}},
+    {"after", {"from", "{}"}, is_not_count},  // With a number, it would be grep's -A.
+    {"before", {"to", "{}"}, is_not_count},
+
+    // These guesses select lines.
+    {"grep e g pattern", {"q", "{}"}},
+    {"filter query", {"search", "{}"}},
+    {"exclude without", {"not", "{}"}},
+    {"ignore-case", {"i", ""}},
+    {"invert-match", {"invert", ""}},
+    {"E P regexp extended-regexp", {"regex", ""}},
+    {"F fixed-strings", {"regex", "false"}},
+    {"level severity", {"where", "level>={}"}, is_field_like},
+    {"service", {"where", "service={}"}},
+    {"container", {"where", "container={}"}},
+    {"namespace", {"where", "namespace={}"}},
+    {"pod", {"where", "pod={}"}},
+    {"hostname", {"where", "host={}"}},
+    {"source", {"where", "source={}"}},
+    {"facility", {"where", "facility={}"}},
+    {"dmesg", {"where", "source=kernel"}},
+
+    // These guesses limit and order the lines.
+    {"tail lines last", {"n", "{}"}},
+    {"limit max-count", {"n", "{}"}, is_any_value, "tail"},
+    {"limit max-count head first", {"m", "{}"}, is_any_value, "query logs stream patterns"},
+    {"follow", {"f", ""}},
+    {"follow f", {}, is_any_value, "stream"},
+    {"after-context", {"A", "{}"}},
+    {"before-context", {"B", "{}"}},
+    {"sort-by sortby order-by orderby", {"sort", "{}"}},
+    {"slowest", {"sort", "{}"}, is_field_like, "query"},
+    {"reverse desc descending", {"order", "desc"}},
+    {"asc ascending", {"order", "asc"}},
+
+    // These guesses count and calculate.
+    {"count", {"c", ""}, is_not_count},
+    {"count-by", {"top", "{}"}},
+    {"group-by groupby group", {"by", "{}"}},
+    {"interval step bucket span per histogram", {"every", "{}"}, is_interval},
+    {"per-minute", {"every", "1m"}},
+    {"per-hour", {"every", "1h"}},
+    {"per-day", {"every", "1d"}},
+    {"sum", {"calc", "sum({})"}, is_field_like},
+    {"avg average mean", {"calc", "avg({})"}, is_field_like},
+    {"min", {"calc", "min({})"}, is_field_like},
+    {"max", {"calc", "max({})"}, is_field_like},
+    {"median p50", {"calc", "p50({})"}, is_field_like},
+    {"p75", {"calc", "p75({})"}, is_field_like},
+    {"p90", {"calc", "p90({})"}, is_field_like},
+    {"p95", {"calc", "p95({})"}, is_field_like},
+    {"p99", {"calc", "p99({})"}, is_field_like},
+
+    // These guesses choose the output and the node.
+    {"output", {"o", "{}"}},
+    {"columns select", {"fields", "{}"}},
+    {"format", {"o", "{}"}, is_any_value, "topics labels"},
+    {"raw", {"o", "raw"}, is_any_value, "query tail logs stream"},
+    {"csv", {"o", "csv"}, is_any_value, "query tail logs patterns fields"},
+    {"timestamps", {"time", ""}},
+    {"verbose", {"explain", ""}},
+    {"no-pager", {}},
+    {"all-containers", {}, is_any_value, "query tail stream"},
+    {"server", {"store", "{}"}},
 };
 
 bool is_listed(std::string_view word, std::string_view list) {
@@ -194,6 +309,34 @@ bool is_kubernetes(const std::string& name) {
 }
 
 }  // namespace
+
+std::vector<std::string> accepted_command(std::string_view typed) {
+  for (const auto& [guesses, meant] : command_guesses) {
+    if (!is_listed(fold_ascii(typed), guesses)) continue;
+    const std::vector<std::string_view> words = split(meant, ' ');
+    return {words.begin(), words.end()};
+  }
+  return {};
+}
+
+std::optional<accepted_flag> accept_flag(std::string_view command, std::string_view typed,
+                                         std::string_view next,
+                                         const std::function<bool(std::string_view)>& has_flag) {
+  for (const flag_guess& g : flag_guesses) {
+    if (!is_listed(command, g.commands) || !is_listed(typed, g.typed) || !g.accepts(next)) continue;
+    if (g.meant.name.empty() || has_flag(g.meant.name)) return g.meant;
+  }
+  return std::nullopt;
+}
+
+std::string interval_meant(std::string_view word) {
+  constexpr std::pair<std::string_view, const char*> units[] = {
+      {"second sec", "1s"}, {"minute min", "1m"}, {"hour", "1h"}, {"day", "1d"}, {"week", "1w"}};
+  for (const auto& [names, interval] : units) {
+    if (is_listed(word, names)) return interval;
+  }
+  return !all_digits(word) && parse_long_duration(word) ? std::string(word) : "";
+}
 
 std::string hint_for_command(std::string_view typed) {
   for (const synonym& s : synonyms) {

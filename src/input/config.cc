@@ -18,13 +18,27 @@ bool may_repeat_key(std::size_t depth, std::string_view key) {
   return depth == 0 || key == "path" || key == "paths";
 }
 
+// Some settings, such as those of a Kafka client, are checked only when the input is created.
+void add_place_to_errors(configured_input& configured, std::string place) {
+  configured.make = [make = std::move(configured.make), place = std::move(place)](
+                        env::environment env) -> result<std::unique_ptr<input>> {
+    auto made = make(env);
+    if (!made) return with_context(place, made.error());
+    return made;
+  };
+}
+
 // `names` holds the names of all inputs that have been parsed so far.
 result<> read_inputs(const yaml_node& node, agent_config& to, std::set<std::string>& names) {
   if (!node.is_list()) return wrong(node, "inputs", "expected a list of inputs, each with a path");
   std::size_t number = 0;
   for (const yaml_node& one : node.items) {
     const std::string where = "inputs[" + std::to_string(number++) + "]";
+    const std::size_t others_before = to.others.size();
     TRY(read_entry(one, where, to));
+    if (to.variables.local && to.others.size() > others_before) {
+      add_place_to_errors(to.others.back(), "line " + std::to_string(one.line) + ": " + where);
+    }
     if (!one.is_map() || !one["name"]) continue;
     const std::string name = one["name"].text;
     if (!names.insert(name).second) {
@@ -35,10 +49,11 @@ result<> read_inputs(const yaml_node& node, agent_config& to, std::set<std::stri
 }
 
 result<> read_flag(const std::string& name, const yaml_node& node, agent_config& to) {
-  const int line = node.line;
   if (node.is_map() && name == "label") {  // label: {env: prod}
     TRY_LET(const std::vector<label> all, read_labels(node, name));
-    for (const label& l : all) to.flags.push_back({name, l.name + "=" + l.value, line});
+    for (const label& l : all) {
+      to.flags.push_back({name, l.name + "=" + l.value, node[l.name].line});
+    }
     return {};
   }
   if (node.is_map() && name == "topic") return read_topic(node, name).error();
@@ -52,8 +67,9 @@ result<> read_flag(const std::string& name, const yaml_node& node, agent_config&
   }
   TRY_LET(const std::vector<std::string> words, read_words(node, name));
   const bool ingester = name == "ingesters" || name == "ingester";
-  for (const std::string& word : words) {
-    to.flags.push_back({ingester ? "" : name, word, line});
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const int line = node.is_list() ? node.items[i].line : node.line;
+    to.flags.push_back({ingester ? "" : name, words[i], line});
   }
   return {};
 }
@@ -121,6 +137,7 @@ result<> read_config_part(const config_part& part, agent_config& to, std::set<st
                 "-config 'etcd://HOST:2379/logagent/%s/collect_config'");
   }
   const std::size_t flags_before = to.flags.size();
+  const std::size_t others_before = to.others.size();
   TRY_LET(yaml_file file, load_yaml(std::string(part.text), may_repeat_key));
   for (yaml_node& document : file.documents) {
     result<> read = apply_variables(document, part.file, to);
@@ -131,6 +148,9 @@ result<> read_config_part(const config_part& part, agent_config& to, std::set<st
   const std::string place = part.file.empty() ? "" : std::string(part.file) + ": ";
   for (const error& mistake : file.mistakes) to.mistakes.push_back(place + mistake.what);
   for (std::size_t i = flags_before; i < to.flags.size(); ++i) to.flags[i].file = part.file;
+  for (std::size_t i = others_before; !part.file.empty() && i < to.others.size(); ++i) {
+    add_place_to_errors(to.others[i], std::string(part.file));
+  }
   return {};
 }
 
@@ -171,6 +191,25 @@ error without_input_index(const error& failure) {
   const std::string key(trim_left(std::string_view(position.key).substr(first_input.size()), "."));
   if (key.empty()) return invalid_line(position.line, position.reason);
   return at_line(position.line, invalid_key(key, position.reason));
+}
+
+std::string place_of_input_value(const agent_config& config, std::string_view key,
+                                 std::string_view value) {
+  agent_config scratch;
+  scratch.variables = config.variables;
+  for (const config_part& part : parts_of(config.text)) {
+    auto file = load_yaml(std::string(part.text), may_repeat_key);
+    if (!file) continue;
+    for (yaml_node& document : file->documents) {
+      if (!apply_variables(document, part.file, scratch)) continue;
+      for (const yaml_node& one : (document.is_list() ? document : document["inputs"]).items) {
+        if (!one[key] || one[key].text != value) continue;
+        return (part.file.empty() ? "" : ": " + std::string(part.file)) + ": line " +
+               std::to_string(one[key].line);
+      }
+    }
+  }
+  return "";
 }
 
 std::vector<config_flag> peek_flags(std::string_view text) {

@@ -226,7 +226,7 @@ result<file_rule> read_file_rule(const yaml_node& node, const std::string& where
     }
     TRY(known->read(rule, entry.value, part_of(where, name)));
   }
-  if (auto checked = check_rule(rule); !checked) return wrong(node, where, checked.error().what);
+  if (auto checked = check_rule(rule); !checked) return wrong_input(node, where, checked.error());
   return rule;
 }
 

@@ -9,6 +9,11 @@ error wrong(const yaml_node& node, const std::string& key, const std::string& ex
   return at_line(node.line, invalid_key(key, expected));
 }
 
+error wrong_input(const yaml_node& input, const std::string& where, const error& failure) {
+  const yaml_node& blamed = input[error_position_of(failure).key];
+  return wrong(blamed ? blamed : input, where, failure.what);
+}
+
 std::string part_of(const std::string& whole, const std::string& name) {
   return whole + "." + name;
 }

@@ -12,6 +12,8 @@ namespace oklog::input {
 
 // Returns an `invalid` error such as "line 3: inputs[0].start: <expected>".
 error wrong(const yaml_node& node, const std::string& key, const std::string& expected);
+// Reports an error of check_rule() at the line of the key that it blames, if the input has it.
+error wrong_input(const yaml_node& input, const std::string& where, const error& failure);
 
 // Joins nested keys for use in messages, as in "limit.rate".
 std::string part_of(const std::string& whole, const std::string& name);

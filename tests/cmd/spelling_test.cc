@@ -88,20 +88,18 @@ TEST_CASE("variables: a command's environment variables can be listed without ru
 
 TEST_CASE("spelling: for a command or flag from another tool, the oklog equivalent is suggested",
           "[cmd]") {
-  CHECK(hint_for_command("search") == "; did you mean \"oklog query\"?");
+  CHECK(hint_for_command("send") == "; did you mean \"oklog forward\"?");
   CHECK(hint_for_command("since").empty());
   const auto hint = [](const char* command, const char* typed, const names& has) {
     return hint_for_flag(command, typed, [&has](std::string_view flag) {
       return std::find(has.begin(), has.end(), flag) != has.end();
     });
   };
-  CHECK(hint("query", "since", {"from"}) == "; did you mean -from?");
+  CHECK(hint("erase", "since", {"from"}) == "; did you mean -from?");
   CHECK(hint("status", "since", {"store"}).empty());
   CHECK(hint("status", "host", {"store"}) == "; did you mean -store?");
   CHECK(hint("ingest", "host", {"api"}) == "; did you mean -api?");
-  CHECK(hint("stream", "f", {}) ==
-        "; oklog stream always follows new lines, so leave this flag out");
-  CHECK(hint("stream", "pod", {"q", "where"}) == "; did you mean -where pod=NAME?");
+  CHECK(hint("erase", "pod", {"q", "where"}) == "; did you mean -where pod=NAME?");
   CHECK(hint("labels", "pod", {"where"}).empty());
   CHECK(hint("grep", "pattern", {"q"}).empty());
 }

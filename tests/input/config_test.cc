@@ -77,7 +77,7 @@ TEST_CASE("config: an error message includes the line number, the key and the ex
   CHECK(complaint("inputs:\n  - topic: a\n") == "line 2: inputs[0]: no path was specified");
   CHECK(complaint("inputs:\n  - path: /a\n    limit: fast\n") ==
         "line 3: inputs[0].limit: \"fast\" is not a valid size. Use a value such as 2MB");
-  CHECK(complaint("inputs:\n  - path: /a\n    multiline: \"(\"\n").find("line 2: inputs[0]: ") ==
+  CHECK(complaint("inputs:\n  - path: /a\n    multiline: \"(\"\n").find("line 3: inputs[0]: ") ==
         0);
   CHECK(complaint("inputs: /var/log\n") ==
         "line 1: inputs: expected a list of inputs, each with a path");

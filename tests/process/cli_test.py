@@ -52,7 +52,8 @@ class WithoutNode(oklog.Case):
                   "bogus")
         self.says(2, r'\Aoklog: unknown command "-bogus"; the command comes first', "-bogus")
         self.says(2, r'unknown command "bogus"', "help", "bogus")
-        for typed, meant in (("qeury", "query"), ("search", "query"), ("send", "forward"), ("start", "ingeststore"), ("nodes", "members")):
+        for typed, meant in (("qeury", "query"), ("show", "query"), ("send", "forward"), ("start", "ingeststore"),
+                             ("nodes", "members")):
             self.says(2, rf'unknown command "{typed}"; did you mean "oklog {meant}"\?', typed)
 
     def test_help_and_version_are_answers_on_stdout(self):
@@ -95,8 +96,8 @@ class WithoutNode(oklog.Case):
                     self.assertRegex(known[flag], rf"^  -{re.escape(flag)} +{re.escape(GO_DEFAULTS.get(flag, ''))}  ", flag)
 
     def test_an_unknown_flag_names_the_nearest(self):
-        for mode, flag, near in (("query", "-stor", "-store"), ("query", "--form", "-from"), ("query", "--since", "-from"),
-                                 ("query", "--tail", "-n"), ("stream", "-regx", "-regex"),
+        for mode, flag, near in (("query", "-stor", "-store"), ("query", "--form", "-from"), ("erase", "--since", "-from"),
+                                 ("status", "--output", "-o"), ("stream", "-regx", "-regex"),
                                  ("ingeststore", "-ingest.fats", "-ingest.fast"), ("ingeststore", "-retain", "-store.segment-retain"),
                                  ("ingeststore", "-topic", "-ingest.topic"), ("forward", "-prefx", "-prefix")):
             said = self.says(2, rf"\Aoklog {mode}: flag provided but not defined: {flag.replace('--', '-')}; did you mean {near}",
@@ -107,8 +108,8 @@ class WithoutNode(oklog.Case):
         self.says(2, r"did you mean -n 5 \(the last lines\) or -C 5", "query", "-5", "x")
         self.says(2, "for grep's flags, use oklog grep", "query", "-w", "x")
         self.says(2, r"did you mean -from 1h\?", "query", "-1h", "x")
-        for typed, meant in (("-u", "-where unit=NAME.service"), ("--host", "-where host=NAME"), ("--csv", "-o csv"),
-                             ("--namespace", "-where namespace=NAME"), ("-S", "-from"), ("--no-pager", "leave it out")):
+        for typed, meant in (("-u", "-where unit=NAME.service"), ("--host", "-where host=NAME"),
+                             ("--user", "-where user=NAME"), ("--previous", "oklog logs --previous")):
             self.says(2, re.escape(meant), "query", typed, "x")
         self.says(2, "`oklog forward FILE` to send it once", "forward", "-files", "app.log")
 

@@ -5,6 +5,7 @@
 #include "cmd/oklog/access/saved_logins.h"
 #include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/flags.h"
+#include "cmd/oklog/local_node.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/store_url.h"
 #include "cmd/oklog/verbs.h"
@@ -73,7 +74,9 @@ env::awaitable<int> end_web_sessions(env::environment env, std::string base, std
   const api::call_terms terms{.feature = "ending a user's sessions"};
   const http::client client(env);
   const auto response = co_await api::call(client, std::move(request), terms);
-  if (!response) co_return say("logout", response.error().what, exit_failed);
+  if (!response) {
+    co_return say("logout", with_advice_if_refused(response.error()).what, exit_failed);
+  }
   (void)write_out("Any web UI sessions of " + excerpt(user, 300) +
                   " have ended. The user can still sign in again, and tokens stay valid.\n");
   co_return exit_done;

@@ -6,6 +6,7 @@
 
 #include "cmd/oklog/agents/reach.h"
 #include "cmd/oklog/ask_cluster.h"
+#include "cmd/oklog/local_node.h"
 #include "cmd/oklog/progress.h"
 #include "cmd/oklog/yes_or_no.h"
 #include "features/fleet/input_document.h"
@@ -28,7 +29,7 @@ int say_agents(const std::string& why, int code) {
 int say_agents(const error& e, const std::string& missing) {
   if (e.code == errc::not_found && !missing.empty()) return say_agents(missing, exit_failed);
   const bool refused = e.code == errc::invalid || e.code == errc::conflict;
-  return say_agents(e.what, refused ? exit_failed : exit_error);
+  return say_agents(with_advice_if_refused(e).what, refused ? exit_failed : exit_error);
 }
 
 env::awaitable<int> say_not_shown(const agents_call& c, error e) {

@@ -4,6 +4,7 @@
 #include "cmd/oklog/backup/backup_report.h"
 #include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/flags.h"
+#include "cmd/oklog/local_node.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/progress.h"
 #include "cmd/oklog/verbs.h"
@@ -35,7 +36,9 @@ env::awaitable<int> back_up_and_report(backup::backup_run& run, const backup_opt
                                        std::string arguments) {
   const result<> done = co_await backup::update_backup(run, o);
   end_progress();
-  if (!done) co_return say("backup", printable(done.error().what), exit_error);
+  if (!done) {
+    co_return say("backup", printable(with_advice_if_refused(done.error()).what), exit_error);
+  }
   (void)write_out(o.json ? backup_report_json(run) : backup_report_text(run, arguments));
   if (run.dir.facts().is_whole()) co_return exit_done;
   if (run.report.missing.empty()) co_return say("backup", "the backup has gaps", exit_partial);

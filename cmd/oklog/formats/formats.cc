@@ -119,7 +119,7 @@ env::awaitable<int> list_log_formats(env::environment env, const formats_options
     co_return say("formats",
                   "only the built-in formats are listed, because the cluster's formats cannot be "
                   "read: " +
-                      stored.error().what,
+                      (o.has_store ? with_advice_if_refused(stored.error()) : stored.error()).what,
                   o.has_store ? exit_partial : exit_done);
   }
   for (const std::string_view label_name : format_labels) {

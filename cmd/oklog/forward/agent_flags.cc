@@ -109,7 +109,7 @@ std::optional<int> delivery_flags::apply(const flags& from, node::forward_config
   config.host_name = machine_name;
   for (const std::string& text : labels_) {
     auto l = read_label(text);
-    if (!l) return from.wrong("label", l.error().what);
+    if (!l) return from.wrong_value("label", text, l.error().what);
     config.labels.push_back(std::move(*l));
   }
   if (const auto valid = input::check_topic(topic_); !valid) {

@@ -11,11 +11,13 @@
 #include <vector>
 
 #include "cmd/oklog/erase_secret.h"
+#include "cmd/oklog/flag_places.h"
 #include "cmd/oklog/forward/input_options.h"
 #include "cmd/oklog/forward/kubernetes_flags.h"
 #include "cmd/oklog/machine_zones.h"
 #include "input/journal/journal_access.h"
 #include "oklog/base/byte_count.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 #include "oklog/input/config.h"
 #include "oklog/input/etcd.h"
@@ -156,14 +158,15 @@ class file_option final : public input_option {
       }
       place.follows_typed_files = !paths_.empty();
       TRY_LET(typed, typed_rules(env.fs, place.system_journal));
-      TRY(check_zone(typed.front(), *place.zones));
+      const result<> zone = check_zone(typed.front(), *place.zones);
+      if (!zone) return invalid_flag("zone", zone.error().what);
     } else if (!zone_.empty()) {
-      return fail(
-          errc::invalid,
+      return invalid_flag(
+          "zone",
           "-zone applies only to -file. For an input in -config, set its zone option instead");
     } else if (!pod_labels_.empty()) {
-      return fail(
-          errc::invalid,
+      return invalid_flag(
+          "pod-labels",
           "-pod-labels applies only to -file. For an input in -config, set pod_labels instead");
     }
     std::vector<std::string> own = own_output;
@@ -173,7 +176,8 @@ class file_option final : public input_option {
     if (config_.empty() && check_) return fail(errc::invalid, "-config.check requires -config");
     if (config_.empty() && !place.by_fleet) {
       if (pods && pod_labels_.empty()) {
-        return fail(errc::invalid, "-kubernetes.node has no effect without -pod-labels");
+        return invalid_flag("kubernetes.node",
+                            "-kubernetes.node has no effect without -pod-labels");
       }
       if (!typed.empty()) {
         out.push_back(
@@ -184,16 +188,22 @@ class file_option final : public input_option {
     input::agent_inputs_options options;
     if (input::is_etcd_url(config_)) {
       if (check_)
-        return fail(errc::invalid,
-                    "-config.check can check only files, not a configuration in etcd");
+        return invalid_flag("config.check",
+                            "-config.check can check only files, not a configuration in etcd");
       TRY_LET(options.source, etcd_.open(env, config_, place));
     } else if (!config_.empty()) {
       TRY_LET(options.config, input::load_config(env.fs, config_, place.variables));
       for (const input::file_rule& rule : options.config.files) {
         const auto gives = [&rule](std::string_view name) { return may_have_label(rule, name); };
-        TRY(input::check_topic_labels(rule.topic, place.labels, gives));
-        TRY(check_zone(rule, *place.zones));
-        TRY(check_format(rule.format, "format", place));
+        const auto at_value = [&](const char* key, const std::string& value, result<> checked) {
+          if (checked) return checked;
+          const std::string line = input::place_of_input_value(options.config, key, value);
+          return result<>(with_context(config_ + line, checked.error()));
+        };
+        const std::string& topic = rule.topic;
+        TRY(at_value("topic", topic, input::check_topic_labels(topic, place.labels, gives)));
+        TRY(at_value("zone", rule.zone, check_zone(rule, *place.zones)));
+        TRY(at_value("format", rule.format, check_format(rule.format, "format", place)));
       }
       options.source = input::make_config_file(env, config_);
     }
@@ -224,10 +234,12 @@ class file_option final : public input_option {
   result<> apply_once(const flags& from, env::environment env,
                       const std::vector<std::string>& files,
                       node::forward_config& config) override {
-    if (from.typed("pod-labels")) return fail(errc::invalid, "-pod-labels applies only to -file");
+    if (from.typed("pod-labels")) {
+      return invalid_flag("pod-labels", "-pod-labels applies only to -file");
+    }
     TRY(apply_piped_format(from, env.fs, config));
     const auto time = input::parse_line_time(time_);
-    if (!time) return with_context("-time", time.error());
+    if (!time) return at_flag("time", time.error());
     const std::uint64_t written = last_written(env.fs, files);
     const wall_time now = env.clock.now();
     const bool lay_there =
@@ -238,8 +250,8 @@ class file_option final : public input_option {
         (*time == input::line_time::line || (*time == input::line_time::automatic && lay_there));
     if (!by_line) {
       if (!zone_.empty())
-        return fail(
-            errc::invalid,
+        return invalid_flag(
+            "zone",
             "-zone applies only to timestamps in the text of lines. Add -time line to use them");
       if (!from.typed("time") && !files.empty() && ::isatty(STDERR_FILENO) == 1) {
         (void)say("forward",
@@ -276,12 +288,13 @@ class file_option final : public input_option {
   result<> prepare_formats(env::filesystem& fs, agent_place& place) const {
     if (!formats_file_.empty()) {
       const auto loaded = place.formats->load_file(fs, formats_file_);
-      if (!loaded) return with_context("-formats", loaded.error());
+      if (!loaded) return at_flag("formats", loaded.error());
     }
     if (new_defaults_) place.formats->request_new_defaults();
     place.format = format_;
     place.multiline = input::parse_multiline(multiline_);
-    return check_format(format_, "-format", place);
+    const result<> known = check_format(format_, "-format", place);
+    return known ? known : invalid_flag("format", known.error().what);
   }
 
   result<> apply_piped_format(const flags& from, env::filesystem& fs,
@@ -340,7 +353,7 @@ class file_option final : public input_option {
                                       const std::vector<std::string>& paths) const {
     input::file_rule rule;
     for (const std::string& path : paths) {
-      if (path.empty()) return fail(errc::invalid, "-file: the pattern is empty");
+      if (path.empty()) return invalid_flag("file", "-file: the pattern is empty");
       for (const std::string& one : typed_patterns(fs, path)) rule.paths.push_back(one);
     }
     rule.exclude = exclude_;
@@ -348,19 +361,20 @@ class file_option final : public input_option {
     rule.multiline = input::parse_multiline(multiline_);
     rule.format = format_;
     auto start = input::parse_file_start(start_);
-    if (!start) return with_context("-start", start.error());
+    if (!start) return at_flag("start", start.error());
     rule.start = *start;
     auto time = input::parse_line_time(time_);
-    if (!time) return with_context("-time", time.error());
+    if (!time) return at_flag("time", time.error());
     rule.time = *time;
     rule.zone = zone_;
     if (!limit_.empty()) {
       auto limit = parse_bytes(limit_);
-      if (!limit) return with_context("-limit", limit.error());
+      if (!limit) return at_flag("limit", limit.error());
       rule.bytes_a_second = *limit;
     }
     if (auto checked = input::check_rule(rule); !checked) {
-      return checked.error();
+      const std::string& key = error_position_of(checked.error()).key;
+      return invalid_flag(key == "pod_labels" ? "pod-labels" : key, checked.error().what);
     }
     return rule;
   }
@@ -409,7 +423,7 @@ result<std::unique_ptr<input::config_source>> etcd_config::open(env::environment
   }
   auto made = input::make_etcd_source(
       env, {url, password_, password_file_, place.id, place.state, place.ca});
-  if (!made) return with_context("-config", made.error());
+  if (!made) return at_flag("config", made.error());
   return made;
 }
 

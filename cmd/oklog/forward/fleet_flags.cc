@@ -32,20 +32,22 @@ std::optional<int> fleet_flags::apply(const flags& from, node::forward_config& c
   node::fleet_options& fleet = config.fleet;
   for (const std::string& word : nodes_) {
     auto at = env::parse_api_address(word, node_port);
-    if (!at) return from.wrong("fleet", at.error().what);
+    if (!at) return from.wrong_value("fleet", word, at.error().what);
     if (at->lookup != env::lookup_kind::system) {
-      return from.wrong(
-          "fleet", excerpt(word) +
-                       " is not supported here. Give a host name, such as n1 or https://n1:7650");
+      return from.wrong_value(
+          "fleet", word,
+          excerpt(word) +
+              " is not supported here. Give a host name, such as n1 or https://n1:7650");
     }
     fleet.nodes.push_back(std::move(*at));
   }
   for (const std::string& tag : tags_) {
     if (fleet::valid_tag(tag)) continue;
-    return from.wrong("tags", "\"" + excerpt(tag) +
-                                  "\" is not a valid tag: use at most 64 letters, digits and _ . : "
-                                  "/ -, beginning with a letter or digit. Separate tags with "
-                                  "commas and no spaces, as in web,eu");
+    return from.wrong_value(
+        "tags", tag,
+        "\"" + excerpt(tag) +
+            "\" is not a valid tag: use at most 64 letters, digits and _ . : / -, beginning with a "
+            "letter or digit. Separate tags with commas and no spaces, as in web,eu");
   }
   fleet.tags = tags_;
   if (!id_.empty() && !document::valid_name(id_)) {

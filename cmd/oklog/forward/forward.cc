@@ -16,6 +16,7 @@
 #include "cmd/oklog/command_caller.h"
 #include "cmd/oklog/config_flags.h"
 #include "cmd/oklog/config_watch.h"
+#include "cmd/oklog/flag_places.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/forward/agent_flags.h"
 #include "cmd/oklog/forward/file_lines.h"
@@ -176,6 +177,12 @@ result<forward_words> read_forward_words(const std::vector<std::string>& args,
   return fail(errc::invalid, excerpt(sorted.files.front()) +
                                  ": cannot send a file once while following other inputs. Follow "
                                  "it with -file, or send it with a separate command");
+}
+
+error at_invalid_ingester(const std::vector<std::string>& words, error e) {
+  const auto invalid = std::ranges::find_if(words, [](const auto& w) { return !sort_words({w}); });
+  const std::string& word = invalid == words.end() ? words.back() : *invalid;
+  return with_context(place_of_flag("ingesters", word) + "ingesters", std::move(e));
 }
 
 // Files one after the other, or a single pipe.
@@ -456,13 +463,14 @@ int forward_command(const std::vector<std::string>& args, configured_words* only
   if (!given) return say("forward", given.error().what, exit_usage);
   if (auto code = f.parse(given->args)) return *code;
   if (!words.empty()) given->overridden.insert("ingesters");
-  const char* const key = words.empty() && !given->ingesters.empty() ? "-config: ingesters: " : "";
-  if (words.empty()) words = given->ingesters;
+  const bool words_from_config = words.empty() && !given->ingesters.empty();
+  if (words_from_config) words = given->ingesters;
   const auto wants_input = [](const auto& option) { return option->wanted(); };
   const bool runs_on = fleet.wanted() || std::any_of(options.begin(), options.end(), wants_input);
   warn_of_unused_flags(f, runs_on ? "agent" : "once");
   auto sorted = read_forward_words(given->args, words, runs_on);
-  if (!sorted) return say("forward", key + sorted.error().what, exit_usage);
+  if (!sorted && words_from_config) sorted = at_invalid_ingester(words, sorted.error());
+  if (!sorted) return say("forward", sorted.error().what, exit_usage);
   if (const auto code = apply_output(f, sorted->output, set, config)) return *code;
   const bool named = !sorted->ingesters.empty() || !config.output.empty();
   config.targets = std::move(sorted->ingesters);

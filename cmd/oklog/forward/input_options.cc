@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "cmd/oklog/erase_secret.h"
+#include "cmd/oklog/flag_places.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/input/amqp.h"
 #include "oklog/input/config.h"
 #include "oklog/input/journal.h"
@@ -106,7 +108,7 @@ class journal_option final : public input_option {
     std::vector<input::journal_rule> rules;
     for (const std::string& place : places_) {
       auto named = input::parse_journal_place(place);
-      if (!named) return with_context("-journal", named.error());
+      if (!named) return at_flag("journal", named.error(), place);
       rules.push_back(like);
       rules.back().place = std::move(*named);
     }
@@ -114,12 +116,12 @@ class journal_option final : public input_option {
     if (rules.empty() || adds_this) rules.push_back(like);
     if (agent.inputs != nullptr) {  // The config's inputs may refer to the same journal.
       const auto added = agent.inputs->add_typed(std::move(rules));
-      if (!added) return with_context("-journal", added.error());
+      if (!added) return at_flag("journal", added.error());
       return out;
     }
     for (std::vector<input::journal_rule>& of_one : input::by_place(std::move(rules))) {
       auto made = input::make_journal_input(env, std::move(of_one));
-      if (!made) return with_context("-journal", made.error());
+      if (!made) return at_flag("journal", made.error());
       out.push_back(std::move(*made));
     }
     return out;
@@ -140,14 +142,16 @@ class journal_option final : public input_option {
     rule.this_boot = this_boot_;
     if (!priority_.empty()) {
       const auto priority = input::parse_journal_priority(priority_);
-      if (!priority) return with_context("-journal.priority", priority.error());
+      if (!priority) return at_flag("journal.priority", priority.error());
       rule.priority = *priority;
     }
     const auto start = input::parse_file_start(start_);
-    if (!start) return with_context("-journal.start", start.error());
+    if (!start) return at_flag("journal.start", start.error());
     rule.start = *start;
     if (auto checked = input::check_rule(rule); !checked) {
-      return with_context("-journal", checked.error());
+      const std::string& key = error_position_of(checked.error()).key;
+      const std::string flag = key == "multiline" || key == "format" ? key : "journal." + key;
+      return invalid_flag(flag, "-journal: " + checked.error().what);
     }
     return rule;
   }
@@ -201,16 +205,16 @@ class mq_option final : public input_option {
   result<inputs> make(env::environment env, agent_place& /*place*/) override {
     if (!wanted()) return inputs();
     if (url_.empty() && url_file_.empty()) {
-      return fail(errc::invalid,
-                  "-mq.queue requires a broker. Specify one with -mq or -mq.url-file");
+      return invalid_flag("mq.queue",
+                          "-mq.queue requires a broker. Specify one with -mq or -mq.url-file");
     }
     if (prefetch_ == 0 || prefetch_ > prefetch_max) {
-      return fail(errc::invalid, "-mq.prefetch must be from 1 to 65535");
+      return invalid_flag("mq.prefetch", "-mq.prefetch must be from 1 to 65535");
     }
     if (!declare_ && !exchange_.empty()) {
-      return fail(errc::invalid,
-                  "-mq.exchange cannot be used with -mq.declare=false, because it has to create a "
-                  "binding for the queue");
+      return invalid_flag("mq.exchange",
+                          "-mq.exchange cannot be used with -mq.declare=false, because it has to "
+                          "create a binding for the queue");
     }
     // Anyone who can list processes could read a password on the command line.
     const bool typed = erase_from_command_line(url_);
@@ -233,11 +237,11 @@ class mq_option final : public input_option {
     inputs out;
     const std::vector<std::string> usual{"oklog"};
     for (const std::string& queue : queues_.empty() ? usual : queues_) {
-      if (queue.empty()) return fail(errc::invalid, "-mq.queue: the name is empty");
+      if (queue.empty()) return invalid_flag("mq.queue", "-mq.queue: the name is empty");
       auto made = input::make_amqp_input(
           env, {url, queue, exchange_, routing_key_, static_cast<std::uint16_t>(prefetch_),
                 declare_, set_aside_});
-      if (!made) return with_context(url_file_.empty() ? "-mq" : "-mq.url-file", made.error());
+      if (!made) return at_flag(url_file_.empty() ? "mq" : "mq.url-file", made.error());
       out.push_back(std::move(*made));
     }
     return out;

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "cmd/oklog/erase_secret.h"
+#include "cmd/oklog/flag_places.h"
 #include "cmd/oklog/forward/input_options.h"
 #include "oklog/input/kafka.h"
 
@@ -65,7 +66,7 @@ class kafka_option final : public input_option {
     o.brokers = brokers_;
     o.topics = single_topics(topics_);
     if (o.topics.empty())
-      return fail(errc::invalid, "-kafka requires a topic. Specify one with -kafka.topic");
+      return invalid_flag("kafka", "-kafka requires a topic. Specify one with -kafka.topic");
     o.group = group_;
     o.start = start_;
     o.headers = headers_;
@@ -73,17 +74,20 @@ class kafka_option final : public input_option {
     o.label_partition = partition_;
     o.settings_file = settings_file_;
     auto key = input::parse_kafka_key(key_);
-    if (!key) return with_context("-kafka.key", key.error());
+    if (!key) return at_flag("kafka.key", key.error());
     o.key = *key;
     for (const std::string& text : set_) {
       auto one = input::parse_kafka_setting(text);
-      if (!one) return with_context("-kafka.set", one.error());
+      if (!one) return at_flag("kafka.set", one.error(), text);
       o.settings.push_back(std::move(*one));
     }
     if (!password_.empty()) o.settings.push_back({"sasl.password", password_});
     hide_secrets(env, o.settings);
     auto made = input::make_kafka_input(env, std::move(o));
-    if (!made) return with_context("-kafka", made.error());
+    if (!made) {
+      const std::string place = place_of_flag(brokers_.empty() ? "kafka.topic" : "kafka");
+      return with_context(place + "-kafka", made.error());
+    }
     inputs out;
     out.push_back(std::move(*made));
     return out;

@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 
+#include "cmd/oklog/flag_places.h"
 #include "oklog/base/text.h"
 #include "oklog/http/url.h"
 #include "oklog/query/terminal.h"
@@ -23,7 +24,8 @@ std::string api_url_of_pod() {
 result<> check_object_name(const std::string& flag, const std::string& name) {
   const bool plain = name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-.") == name.npos;
   if (plain && !name.empty() && is_alphanumeric(name.front())) return {};
-  return fail(errc::invalid, flag + ": \"" + excerpt(name) + "\" is not a valid Kubernetes name");
+  return invalid_flag(flag.substr(1),
+                      flag + ": \"" + excerpt(name) + "\" is not a valid Kubernetes name");
 }
 
 }  // namespace
@@ -52,10 +54,10 @@ result<input::kubernetes_api> kubernetes_flags::api() const {
   if (text.empty())
     return fail(errc::invalid, "-kubernetes.url is required when oklog is not running in a pod");
   const auto url = http::parse_url(text);
-  if (!url) return with_context("-kubernetes.url", url.error());
+  if (!url) return at_flag("kubernetes.url", url.error());
   if (!url->tls && !account_.empty()) {
-    return fail(
-        errc::invalid,
+    return invalid_flag(
+        "kubernetes.account",
         "-kubernetes.account requires an https:// URL, because tokens are never sent unencrypted");
   }
   return input::kubernetes_api{url->origin() + std::string(trim_right(url->target, "/")),
@@ -64,12 +66,13 @@ result<input::kubernetes_api> kubernetes_flags::api() const {
 
 result<inputs> kubernetes_flags::make_events(env::environment env) const {
   if (!events_ && !namespaces_.empty()) {
-    return fail(errc::invalid, "-kubernetes.namespace has no effect without -kubernetes.events");
+    return invalid_flag("kubernetes.namespace",
+                        "-kubernetes.namespace has no effect without -kubernetes.events");
   }
   if (!events_ && node_.empty() && given()) {
-    return fail(errc::invalid,
-                "-kubernetes.url and -kubernetes.account have no effect without -kubernetes.node "
-                "or -kubernetes.events");
+    return invalid_flag(url_.empty() ? "kubernetes.account" : "kubernetes.url",
+                        "-kubernetes.url and -kubernetes.account have no effect without "
+                        "-kubernetes.node or -kubernetes.events");
   }
   inputs out;
   if (!events_) return out;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "cmd/oklog/flag_places.h"
 #include "cmd/oklog/machine_zones.h"
 #include "cmd/oklog/unused_flags.h"
 #include "oklog/ingest/ingest_log.h"
@@ -26,8 +27,9 @@ bool local_flags::wanted(const configured_words& config) const {
 std::optional<int> local_flags::check(const flags& from, const configured_words& config) const {
   if (!config.ingesters.empty()) {
     return say(from.verb().c_str(),
-               "ingesters: this setting is not allowed here, because a node sends its machine's "
-               "logs to itself. Remove it from -config",
+               place_of_flag("ingesters") +
+                   "ingesters: this setting is not allowed here, because a node sends its "
+                   "machine's logs to itself. Remove it from -config",
                exit_usage);
   }
   if (!wanted(config)) {

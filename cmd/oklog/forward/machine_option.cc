@@ -2,6 +2,7 @@
 #include <string>
 #include <vector>
 
+#include "cmd/oklog/flag_places.h"
 #include "oklog/input/machine.h"
 
 #include "cmd/oklog/forward/input_options.h"
@@ -39,14 +40,14 @@ class machine_option final : public input_option {
     }
     for (const std::string& text : sockets_) {
       auto socket = input::parse_socket(text);
-      if (!socket) return with_context("-socket", socket.error());
+      if (!socket) return at_flag("socket", socket.error(), text);
       out.push_back(input::make_socket_input(env, std::move(*socket)));
     }
     if (!commands_.empty()) {
       TRY(check_interval("-exec.interval", exec_interval_));
     }
     for (const std::string& command : commands_) {
-      if (command.empty()) return fail(errc::invalid, "-exec: the command is empty");
+      if (command.empty()) return invalid_flag("exec", "-exec: the command is empty");
       out.push_back(input::make_exec_input(env, {command, exec_interval_}));
     }
     return out;
@@ -55,7 +56,7 @@ class machine_option final : public input_option {
  private:
   static result<> check_interval(const std::string& flag, duration interval) {
     if (interval >= input::machine_interval_min) return {};
-    return fail(errc::invalid, flag + ": must be at least a second");
+    return invalid_flag(flag.substr(1), flag + ": must be at least a second");
   }
 
   duration host_interval_{};

@@ -63,6 +63,16 @@ env::awaitable<result<api::keep_list>> ask_keep_list(env::environment env, std::
   co_return api::parse_keep_list(body);
 }
 
+bool is_retention_period(const std::string& word) {
+  const auto change = api::read_keep_change("default", word, "");
+  return change && change->rule;
+}
+
+std::string advice_to_set_retention(const std::string& topic, const std::string& period) {
+  return "To set the retention period of the topic " + excerpt(topic) + ", run `oklog retention " +
+         excerpt(topic) + " -disk " + period + "`.";
+}
+
 // Explains why the node's list does not have the topic.
 env::awaitable<std::string> explain_unlisted_topic(env::environment env, std::string base,
                                                    std::string topic) {
@@ -74,7 +84,9 @@ env::awaitable<std::string> explain_unlisted_topic(env::environment env, std::st
   const bool is_forbidden =
       permitted.is_array() && std::count(permitted.begin(), permitted.end(), topic) == 0;
   if (is_forbidden) co_return "your permissions do not include the topic " + topic;
-  co_return "the topic " + topic + " has no stored lines and no retention rule";
+  std::string text = "the topic " + topic + " has no stored lines and no retention rule";
+  if (is_retention_period(topic)) text += ".\n" + advice_to_set_retention("default", topic);
+  co_return text;
 }
 
 env::awaitable<int> list_kept(env::environment env, std::string base, keep_options o) {
@@ -155,6 +167,9 @@ env::awaitable<int> change_kept(env::environment env, std::string base, keep_opt
 std::string about_several_topics(const std::vector<std::string>& words) {
   const std::string text = "expected one topic, but got \"" + excerpt(words[0]) + "\" and \"" +
                            excerpt(words[1]) + (words.size() > 2 ? "\", among others.\n" : "\".\n");
+  if (words[0] == "set" && words.size() <= 3 && is_retention_period(words.back())) {
+    return text + advice_to_set_retention(words.size() == 3 ? words[1] : "default", words.back());
+  }
   const auto change = api::read_keep_change(words[0], words[1], "");
   if (!change || !change->rule) return text + "Run one command per topic.";
   return text + "To set the retention period, run `oklog keep " + words[0] + " -disk " + words[1] +

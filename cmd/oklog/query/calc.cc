@@ -94,7 +94,8 @@ bool explain_field(const ordered_json& field, std::uint64_t matches) {
   const std::string name = "\"" + excerpt(text_in(field, "name")) + "\"";
   const std::uint64_t values = count_in(field, "values");
   if (values == 0) {
-    (void)complain("none of the " + std::to_string(matches) + " matches has a field " + name);
+    (void)complain("none of the " + std::to_string(matches) + " matches has a field " + name +
+                   ". To list the available fields, run `oklog fields`");
   }
   const auto left_out = [&](const char* key, const char* why) {
     const std::uint64_t count = count_in(field, key);

@@ -243,7 +243,7 @@ std::variant<printed_counts, int> print_counted(const query_options& o, const st
   if ((has_values || o.pattern.json()) && !write_out(text)) return exit_done;
   if (!has_values && total > 0) {
     (void)complain("none of the " + std::to_string(total) + " matches has a field \"" +
-                   excerpt(o.table.top) + "\"");
+                   excerpt(o.table.top) + "\". To list the available fields, run `oklog fields`");
   }
   say_estimate(counted);
   explain_groups(o, counted);

@@ -3,10 +3,14 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
+#include <filesystem>
 #include <map>
 
 #include "cmd/oklog/labels/costs.h"
+#include "cmd/oklog/query/file_set.h"
 #include "cmd/oklog/query/log_choice.h"
+#include "cmd/oklog/spelling.h"
 #include "oklog/api/why_api.h"
 #include "oklog/base/shell_word.h"
 #include "oklog/base/text.h"
@@ -139,6 +143,12 @@ void examine_word(const std::string& word, query_options& o) {
   o.word_hinted = true;
 }
 
+// Returns true for a query in the style of Splunk or LogsQL, such as "error | stats count()".
+bool is_pipeline(const std::string& word) {
+  const auto has_stage = [&word](const char* stage) { return word.find(stage) != word.npos; };
+  return std::ranges::any_of(std::array{"| stats", "| count", "| sort", "| top"}, has_stage);
+}
+
 struct typed_flag {
   std::string text;   // This is the whole argument without its dashes.
   std::string name;   // This is the part of `text` before any "=".
@@ -241,10 +251,55 @@ std::optional<int> translate_habits(const flags& f, std::vector<std::string>& ar
   return std::nullopt;
 }
 
+void hint_at_other_meanings(const flags& f, const query_options& o) {
+  const auto hint = [&f](const std::string& text) { (void)say(f.verb().c_str(), text, exit_done); };
+  const auto word_after = [&f](const std::string& flag) {
+    const std::size_t at = f.words_before(flag);
+    return f.typed(flag) && f.value(flag) && at < f.words().size() ? f.words()[at] : "";
+  };
+  std::string excluded = word_after("v");
+  // `-v -q TEXT` gets no hint, because that is how OK Log's users ask for details.
+  if (excluded.empty() || names_file(excluded)) excluded = o.words.empty() ? "" : o.words.back();
+  if (f.typed("v") && o.verbose && !excluded.empty()) {
+    hint("-v prints details of the request. To show lines that do not contain a word, use -not " +
+         word_to_type(excluded));
+  }
+  const std::string period = word_after("time");
+  if (!period.empty() && interval_meant(period) == period) {
+    hint("-time prints each line's timestamp. To set the time range, use -from " + period);
+  }
+  std::error_code unknown;
+  const std::string file = word_after("f");
+  if (o.files.empty() && std::filesystem::is_regular_file(file, unknown)) {
+    hint("-f follows the node's new lines, and searches them for the text " + word_to_type(file) +
+         ". To follow that file, run `tail -F FILE | oklog query WORD -`. To search for each of "
+         "its lines, use -list FILE");
+  }
+  if (all_digits(o.table.top)) {
+    hint("-top needs the name of a field. Use -top FIELD -m " + excerpt(o.table.top) +
+         " for the most frequent values, or -sort FIELD -m " + excerpt(o.table.top) +
+         " in `oklog query` for the lines with the highest values");
+  }
+  for (const std::string& name : {o.table.top, o.table.by}) {
+    const std::string interval = name == "time" ? "1m" : interval_meant(name);
+    if (interval.empty() || !o.table.counts()) continue;
+    hint("\"" + excerpt(name) + "\" is treated as the name of a field. To count lines over time, " +
+         "use -every " + interval);
+  }
+}
+
 bool hint_at_where(const std::string& verb, const std::vector<std::string>& words) {
   for (const std::string& word : words) {
+    if (is_pipeline(word)) {
+      hint_at_text(verb, word,
+                   "Instead of a pipeline, use flags such as -c, -top path, -every 1m, -calc "
+                   "'p95(took)' -by path or -sort took");
+      return true;
+    }
     for (const query_warning& w : query_warnings({{"q", word}}, warning_level::hint)) {
-      if (w.code != "condition" && w.code != "logql") continue;
+      // The command has already printed certain warnings. Other hints wait for an empty result.
+      const bool is_field_term = w.code == "search_syntax" && word.find(' ') == word.npos;
+      if (w.level != warning_level::probable && w.code != "condition" && !is_field_term) continue;
       (void)say(verb.c_str(), w.text, exit_done);
       return true;
     }

@@ -15,7 +15,12 @@ namespace oklog::cmd {
 std::optional<int> translate_habits(const flags& f, std::vector<std::string>& args,
                                     query_options& o);
 
-// Suggests -where for the first search word that looks like a condition. Returns true if one does.
+// Prints a hint for each flag that the user has probably given with another tool's meaning, such as
+// grep's -v. Call complete() first.
+void hint_at_other_meanings(const flags& f, const query_options& o);
+
+// Suggests a flag for the first search word that looks like a condition, a regular expression or a
+// query in another language. Returns true if one does.
 bool hint_at_where(const std::string& verb, const std::vector<std::string>& words);
 
 // Suggests -where if the option `possible_pod` matches the name of a pod that has stored lines.

@@ -96,7 +96,9 @@ bool asks_sightings(const query_options& o) {
 
 std::optional<int> check_list_search(const flags& f, const query_options& o) {
   if (!o.pattern.list_file.given()) {
-    if (f.typed("lines")) return f.wrong("lines", "has no effect without -list");
+    if (f.typed("lines")) {
+      return f.wrong("lines", "has no effect without -list. To show the last N lines, use -n N");
+    }
     return std::nullopt;
   }
   if (o.list_lines && (o.count || o.table.counts())) {

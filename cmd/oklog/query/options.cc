@@ -9,6 +9,7 @@
 #include "cmd/oklog/query/file_set.h"
 #include "cmd/oklog/query/list_report.h"
 #include "cmd/oklog/query/sort.h"
+#include "cmd/oklog/spelling.h"
 #include "features/backup/manifest.h"
 #include "features/cases/case_api.h"
 #include "oklog/base/shell_word.h"
@@ -46,6 +47,7 @@ void declare_table(flags& f, table_flags& t) {
 // -top and -every count lines anyway, and `-c -by host` can only mean `-top host`.
 void complete_counts(query_options& o) {
   table_flags& t = o.table;
+  if (const std::string interval = interval_meant(t.every); !interval.empty()) t.every = interval;
   if (!o.count || !t.calc.empty()) return;
   if (!t.counts()) t.top.swap(t.by);
   o.count = !t.counts();
@@ -55,8 +57,8 @@ void complete_counts(query_options& o) {
 void settle_table(query_options& o) {
   std::string& output = o.pattern.output;
   o.table.csv = output == "csv";
-  const bool text = output == "text" || o.table.csv;
-  o.table.rows = text && !o.table.counts() && (o.table.csv || !o.table.fields.empty());
+  const bool has_cells = (output == "text" || output == "json") && !o.table.fields.empty();
+  o.table.rows = !o.table.counts() && (o.table.csv || has_cells);
   if (o.table.rows) output = "json";
   o.pattern.format_fields = output == "json" && (o.table.rows || !o.pattern.format_name.empty());
   if (o.table.csv && o.table.counts()) output = "text";
@@ -75,6 +77,10 @@ std::optional<int> check_table(const flags& f, const query_options& o) {
   if (f.typed("top") && t.top.empty())
     return wrong("top", "requires a field name, such as -top status");
   if (!t.by.empty() && !t.counts()) {
+    if (const std::string interval = interval_meant(t.by); !interval.empty()) {
+      return f.wrong("by",
+                     "groups lines by a field. To count them over time, use -every " + interval);
+    }
     return f.wrong("by",
                    "requires -top, -every or -calc. To count lines by this field, replace "
                    "-by with -top " +
@@ -96,7 +102,7 @@ std::optional<int> check_table(const flags& f, const query_options& o) {
   if (t.rows && o.count)
     return wrong("c", "cannot be combined with -fields or -o csv, because it prints only a number");
   if (!t.fields.empty() && !t.rows && !t.counts()) {
-    return wrong("fields", "works only with -o text or -o csv");
+    return wrong("fields", "works only with -o text, -o csv or -o json");
   }
   if (!t.counts()) return std::nullopt;
   const char* const flag = !t.calc.empty() ? "calc" : t.top.empty() ? "every" : "top";
@@ -176,7 +182,8 @@ std::optional<int> check_together(const flags& f, const query_options& o) {
   const bool context = o.context_wanted().wanted();
   return first_wrong(
       f,
-      {{o.context != "stream" && o.context != "all", "context", "must be stream or all"},
+      {{o.context != "stream" && o.context != "all", "context",
+        "must be stream or all. To show N lines around each match, use -C N"},
        {o.first == 0, "m", "must be at least 1"},
        {o.last == 0 && !o.follow, "n", "must be at least 1, unless you also use -f"},
        {o.first && o.last && !o.follow, "n", "cannot be combined with -m"},

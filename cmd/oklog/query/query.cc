@@ -175,19 +175,13 @@ int run_search(flags& f, query_options& o, const std::vector<std::string>& args)
 
 int run_parsed_search(const flags& f, query_options& o) {
   complete(f, o);
+  hint_at_other_meanings(f, o);
   // Less certain warnings wait for an empty result, which never comes with -f.
   const auto least = o.follow && o.words.empty() ? warning_level::probable : warning_level::certain;
   if (auto code = check(f, o, least)) return *code;
   // Beside files one of them may be a file that is missing.
   if (o.words.size() > 1 && (stderr_is_terminal() || !o.files.empty())) {
     (void)say(f.verb().c_str(), about_all_words(f.verb(), o.words), exit_done);
-  }
-  if (f.typed("v") && f.words_before("v") == 0 && !o.words.empty()) {
-    (void)say(
-        f.verb().c_str(),
-        "-v prints details of the request. To show lines that do not contain a word, use -not " +
-            excerpt(o.words.front()),
-        exit_done);
   }
   if (!o.word_hinted && !o.pattern.regex) o.word_hinted = hint_at_where(f.verb(), o.words);
   return o.files.empty() ? search_store(f, o) : search_files(f, o);

@@ -9,6 +9,7 @@
 #include "cmd/oklog/unfolded_traces.h"
 #include "oklog/base/json.h"
 #include "oklog/base/text.h"
+#include "oklog/query/json_line.h"
 #include "oklog/query/record_cells.h"
 #include "oklog/query/record_writer.h"
 #include "oklog/query/terminal.h"
@@ -75,6 +76,21 @@ std::string format_unfolded(std::vector<cell_row>& rows, std::vector<std::size_t
   return out;
 }
 
+// A missing or empty value becomes null.
+void append_json_row(std::string& out, const cell_row& names, const cell_row& row) {
+  for (std::size_t i = 0; i < row.size(); ++i) {
+    out += i == 0 ? '{' : ',';
+    append_json_text(out, names[i]);
+    out += ':';
+    if (row[i].empty()) {
+      out += "null";
+    } else {
+      append_json_text(out, row[i]);
+    }
+  }
+  out += "}\n";
+}
+
 constexpr std::size_t rows_at_once = 200;
 
 labels_ptr labels_in(const json& record) {
@@ -131,7 +147,9 @@ record_table::record_table(const query_options& o, std::unique_ptr<intake::event
     : cells_(names_of(o.table), o.pattern.extracted()),
       filled_by_node_(!o.pattern.cells.empty()),
       times_(std::move(times)),
-      look_(look_of(o.table.csv)) {}
+      look_(look_of(o.table.csv)),
+      // pattern.json() is true for every table, because rows are made from records in JSON.
+      json_(o.typed != nullptr && o.typed->value("o") == "json") {}
 
 void record_table::add(std::string_view line, std::string& out) {
   const json record = parse_json(line);
@@ -157,7 +175,8 @@ void record_table::add(std::string_view line, std::string& out) {
 }
 
 std::string record_table::shown(std::uint64_t ms) const {
-  return look_ == table_look::csv ? format_ulid_time(ulid::lowest(ms)) : format_local(ms);
+  const bool in_utc = json_ || look_ == table_look::csv;
+  return in_utc ? format_ulid_time(ulid::lowest(ms)) : format_local(ms);
 }
 
 void record_table::add_line(std::string_view text, const std::string& file,
@@ -180,7 +199,7 @@ void record_table::add_line(std::string_view text, const std::string& file,
   add_row(r, cells_.of(r), written ? shown(*written) : "", out);
 }
 
-// `time` is already formatted. It is in local time, as with -time, unless the output is CSV.
+// `time` is already formatted. It is in local time, as with -time, except in CSV and JSON.
 void record_table::add_row(const record_view& r, cell_row row, const std::string& time,
                            std::string& out) {
   rows_.push_back(std::move(row));
@@ -194,6 +213,10 @@ void record_table::add_row(const record_view& r, cell_row row, const std::string
 }
 
 void record_table::flush(std::string& out) {
+  if (json_) {
+    for (const cell_row& row : std::exchange(rows_, {})) append_json_row(out, cells_.names(), row);
+    return;
+  }
   const bool header = look_ == table_look::csv || (look_ == table_look::columns && !rows_.empty());
   if (header && !std::exchange(begun_, true)) rows_.insert(rows_.begin(), cells_.names());
   out += look_ == table_look::columns ? format_unfolded(rows_, widths_)

@@ -1,4 +1,5 @@
 // Prints tables as aligned columns on a terminal, as tab-separated values in a pipe, or as CSV.
+// Matching lines can also be printed as JSON objects.
 #pragma once
 
 #include <memory>
@@ -48,6 +49,7 @@ class record_table {
   bool filled_by_node_;  // see pattern_flags::cells
   std::unique_ptr<intake::event_time> times_;
   table_look look_;
+  bool json_;  // If true, `look_` does not apply.
   std::vector<cell_row> rows_;
   std::vector<std::size_t> widths_;
   bool begun_ = false;

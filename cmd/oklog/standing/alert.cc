@@ -13,6 +13,7 @@
 #include "cmd/oklog/credentials.h"
 #include "cmd/oklog/human.h"
 #include "cmd/oklog/list_flags.h"
+#include "cmd/oklog/local_node.h"
 #include "cmd/oklog/machine_zones.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/standing/mutes.h"
@@ -372,7 +373,7 @@ env::awaitable<int> add_alert(http::client by, std::string node, std::string nam
     const auto old = co_await api::read_document(by, node, title);
     if (old) before = old->is.at;
     if (!old && old.error().code != errc::not_found) {
-      co_return say_alert(old.error().what, exit_error);
+      co_return say_alert(with_advice_if_refused(old.error()).what, exit_error);
     }
   }
   const std::string checked = rule.question + (rule.list.empty() ? "" : "&list=" + rule.list);
@@ -385,7 +386,8 @@ env::awaitable<int> add_alert(http::client by, std::string node, std::string nam
   }
   if (!written) {
     const bool refused = written.error().code == errc::invalid;
-    co_return say_alert(written.error().what, refused ? exit_usage : exit_error);
+    co_return say_alert(with_advice_if_refused(written.error()).what,
+                        refused ? exit_usage : exit_error);
   }
   const std::string by_field = rule.by.empty() ? "" : " for each " + rule.by;
   const auto stored = standing::parse_alert(written->is.text);
@@ -433,7 +435,8 @@ int say_why(const error& e) {
   if (e.code == errc::not_found)
     return say_alert("there is no such alert. Run `oklog alert list` to see all alerts",
                      exit_failed);
-  return say_alert(e.what, e.code == errc::invalid ? exit_failed : exit_error);
+  return say_alert(with_advice_if_refused(e).what,
+                   e.code == errc::invalid ? exit_failed : exit_error);
 }
 
 std::string question_text(const standing::alert_rule& rule) {

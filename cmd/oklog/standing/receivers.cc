@@ -4,6 +4,7 @@
 
 #include "cmd/oklog/coverage_print.h"
 #include "cmd/oklog/flags.h"
+#include "cmd/oklog/local_node.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/standing/rule_json.h"
 #include "oklog/api/document_api.h"
@@ -13,7 +14,8 @@ namespace oklog::cmd {
 namespace {
 
 int say_receiver_error(const error& e) {
-  return say("alert", e.what, e.code == errc::invalid ? exit_failed : exit_error);
+  return say("alert", with_advice_if_refused(e).what,
+             e.code == errc::invalid ? exit_failed : exit_error);
 }
 
 std::vector<std::string> receiver_row(const std::string& name, const standing::receiver& r) {

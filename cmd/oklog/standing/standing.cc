@@ -5,6 +5,7 @@
 #include "cmd/oklog/choose_store.h"
 #include "cmd/oklog/coverage_print.h"
 #include "cmd/oklog/human.h"
+#include "cmd/oklog/local_node.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/standing/rule_json.h"
 #include "cmd/oklog/standing/standing_flags.h"
@@ -47,7 +48,7 @@ int say_failed(const error& e) {
         exit_failed);
   }
   const bool refused = e.code == errc::invalid || e.code == errc::conflict;
-  return say_standing(e.what, refused ? exit_failed : exit_error);
+  return say_standing(with_advice_if_refused(e).what, refused ? exit_failed : exit_error);
 }
 
 std::string question_shown(const standing::transfer_rule& rule) {

@@ -90,8 +90,9 @@ std::optional<int> check_settings(const flags& f, const std::vector<std::string>
   for (const std::string& one : set) {
     const std::size_t equals = one.find('=');
     if (equals == one.npos || equals == 0) {
-      return f.wrong(
-          "set", excerpt(one) + " is not in the form NAME=VALUE, such as token.file=/etc/token");
+      return f.wrong_value(
+          "set", one,
+          excerpt(one) + " is not in the form NAME=VALUE, such as token.file=/etc/token");
     }
   }
   return std::nullopt;

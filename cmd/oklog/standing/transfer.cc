@@ -9,6 +9,7 @@
 #include "cmd/oklog/coverage_print.h"
 #include "cmd/oklog/flags.h"
 #include "cmd/oklog/human.h"
+#include "cmd/oklog/local_node.h"
 #include "cmd/oklog/printer.h"
 #include "cmd/oklog/progress.h"
 #include "cmd/oklog/standing/standing_flags.h"
@@ -16,6 +17,7 @@
 #include "cmd/oklog/verbs.h"
 #include "features/standing/node/transfer.h"
 #include "oklog/api/saved_question.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/hash.h"
 #include "oklog/base/result.h"
 #include "oklog/base/text.h"
@@ -175,9 +177,14 @@ env::awaitable<void> watch(env::environment e, node::transfer& t, bool ends, std
                 s.output_trouble->what;
     }
     if (!s.node_trouble) away_since.reset();
-    if (s.node_trouble && !away_since) away_since = e.clock.boot();
+    if (s.node_trouble && !away_since) {
+      away_since = e.clock.boot();
+      if (system_error_of(*s.node_trouble) == ECONNREFUSED) {
+        (void)complain_of_transfer(with_advice_if_refused(*s.node_trouble).what, exit_done);
+      }
+    }
     const bool away = away_since && e.clock.boot() - *away_since >= node_patience;
-    if (ends && away) failure = s.node_trouble->what;
+    if (ends && away) failure = with_advice_if_refused(*s.node_trouble).what;
     if (failure.empty()) continue;
     t.stop();
     co_return;

@@ -35,7 +35,7 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "removed"},
     {"disk_filling",
      "the disk that holds {path} will be full in {time} at the current rate. Free some disk space, "
-     "or shorten the retention period with `oklog keep` or -store.segment-retain"},
+     "or shorten the retention period with `oklog retention` or -store.segment-retain"},
     {"disk_full",
      "the disk is nearly full on {nodes}, so new lines are not accepted there. On {node}, "
      "{remedy}"},
@@ -66,8 +66,8 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"size_cuts_rule",
      "the size limit (-store.segment-retain-size) is deleting lines of the topic {topic} earlier "
      "than its retention rule allows. The topic is complete only from {since} ({reach} instead of "
-     "{time}). Raise the limit, or shorten retention with `oklog keep`. Deleted partitions stay in "
-     "the trash for {trash}, or until the disk is nearly full"},
+     "{time}). Raise the limit, or shorten retention with `oklog retention`. Deleted partitions "
+     "stay in the trash for {trash}, or until the disk is nearly full"},
     {"size_cut_rule_earlier",
      "the topic {topic} is complete only from {since} ({reach} instead of {time}), because older "
      "lines were deleted to stay within -store.segment-retain-size"},
@@ -102,7 +102,7 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
     {"segments_restored",
      "this node restored {n} segment {n|file|files} that another program had deleted from {path}, "
      "most recently at {when}. No lines were lost. Stop that program. To free disk space, use "
-     "`oklog keep` or `oklog erase` instead"},
+     "`oklog retention` or `oklog erase` instead"},
     {"files_quarantined",
      "{n} damaged {n|file is|files are} in {path}/quarantine. This node is checking whether other "
      "stores have the same lines. Delete any files that remain there when you no longer need them"},
@@ -300,15 +300,15 @@ inline constexpr auto notice_templates = std::to_array<notice_template>({
      "{n|object|objects} will be permanently deleted from the bucket. To cancel this, run "
      "`{command}`"},
     {"keep_waits_for_upgrade",
-     "retention rules set with `oklog keep` will take effect once you upgrade these nodes: "
+     "retention rules set with `oklog retention` will take effect once you upgrade these nodes: "
      "{nodes}"},
     {"keep_rule_unreadable",
      "this version of oklog cannot read the retention rule {name}, so this node still uses the "
      "topic's previous retention periods. Upgrade this node, or set the rule again with `oklog "
-     "keep`"},
+     "retention`"},
     {"keep_rules_unsure",
-     "the retention rules (`oklog keep`) may have changed, so this node deletes nothing until it "
-     "has contacted the other nodes or another {time} has passed"},
+     "the retention rules (`oklog retention`) may have changed, so this node deletes nothing until "
+     "it has contacted the other nodes or another {time} has passed"},
     {"keep_audit_too_short",
      "the topic oklog-audit must be kept for at least 30 days, but this change would keep it for "
      "only {time}"},

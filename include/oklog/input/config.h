@@ -73,6 +73,10 @@ struct agent_config {
 result<agent_config> read_config(std::string_view text, const config_variables& variables = {});
 // Removes "inputs[0]" from the key in an error of read_config(), for a text with only one input.
 error without_input_index(const error& failure);
+// Returns the place of the first input value with this key and text, such as ": line 4" or
+// ": web.yaml: line 4", to be appended to the config's path. Returns "" if there is no such value.
+std::string place_of_input_value(const agent_config& config, std::string_view key,
+                                 std::string_view value);
 // Returns the flags that can be read from the text, without expanding or validating anything.
 std::vector<config_flag> peek_flags(std::string_view text);
 

@@ -112,7 +112,7 @@ inline constexpr auto kind_table = std::to_array<kind>({
      "To keep such lines, run `oklog drop remove {subject}`"},
     {"lines_too_old", lost, origin::node,
      "the stores discarded {lines} on arrival, because the retention period had already passed",
-     "Check the senders' clocks and backlogs, or keep the topic longer with `oklog keep`"},
+     "Check the senders' clocks and backlogs, or keep the topic longer with `oklog retention`"},
     {"retention_paused", stalled, origin::node,
      "expired lines are not being deleted yet, because the stored lines have a gap of more than a "
      "day, which can mean that the clock is wrong",
@@ -160,10 +160,10 @@ inline constexpr auto kind_table = std::to_array<kind>({
      "Keep lines for longer than the output can be paused or its destination can be down"},
     {"output_lines_rejected", rejected, origin::node,
      "the destination of the output {subject} permanently rejected {lines} with {reason}",
-     "`oklog standing show {subject}` names the file that holds those lines and the reasons"},
+     "`oklog output show {subject}` names the file that holds those lines and the reasons"},
     {"output_rejecting", stalled, origin::node,
      "the destination of the output {subject} is rejecting most of its lines",
-     "Run `oklog standing show {subject}` to find the reasons, and fix the destination", 1min,
+     "Run `oklog output show {subject}` to find the reasons, and fix the destination", 1min,
      "a destination is rejecting an output's lines", 5min},
     {"output_labels_dropped", altered, origin::agent,
      "the index at {subject} rejected the labels or the topic of some lines, so these lines were "
@@ -171,7 +171,7 @@ inline constexpr auto kind_table = std::to_array<kind>({
      "Install the index template from docs/reference/elasticsearch.md"},
     {"output_paused", stalled, origin::node,
      "the output {subject} is paused, and will miss any lines that expire in the meantime",
-     "To continue, run `oklog standing resume {subject}`"},
+     "To continue, run `oklog output resume {subject}`"},
     {"output_position_missing", stalled, origin::node,
      "the output {subject} is holding back the lines from {from} to {to}, because its position "
      "may be on stores that are down ({nodes})",
@@ -180,7 +180,7 @@ inline constexpr auto kind_table = std::to_array<kind>({
     {"output_position_lost", lost, origin::node,
      "the output {subject} may have missed lines from {from} to {to}, because the stores that had "
      "its position were lost",
-     "To send the lines of that period, run `oklog transfer` with -from and -to"},
+     "To send the lines of that period, run `oklog output run` with -from and -to"},
     {"alert_lines_late", skipped, origin::node,
      "the alert {subject} ignored {lines} that arrived too late for its time window",
      "To count such lines, increase its -over or -delay. `oklog alert show {subject}` shows how "
@@ -272,8 +272,8 @@ inline constexpr auto kind_table = std::to_array<kind>({
     {"file_redated", altered, origin::agent,
      "the agent gave {lines} of {subject} a later timestamp, because the original one was older "
      "than the retention period",
-     "To keep such timestamps, extend the retention period with `oklog keep` before you send old "
-     "files"},
+     "To keep such timestamps, extend the retention period with `oklog retention` before you send "
+     "old files"},
     {"input_dates_ambiguous", altered, origin::agent,
      "the agent ignored the timestamps in {subject}, because their format is ambiguous (03/04/2026 "
      "could be March 4 or April 3)",

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "input/file/file_records.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/input/agent_formats.h"
 #include "oklog/input/file_pattern.h"
 #include "oklog/input/files.h"
@@ -36,24 +37,24 @@ result<> check_rule(const file_rule& rule) {
   }
   if (!rule.zone.empty()) {
     if (auto named = env::check_zone_name(rule.zone); !named)
-      return with_context("zone", named.error());
+      return at_key("zone", named.error());
     if (rule.time == line_time::now) {
-      return fail(
-          errc::invalid,
-          "zone has no effect because lines are timestamped when they are read (time: now)");
+      return blame_key("zone", fail(errc::invalid,
+                                    "zone has no effect because lines are timestamped when they "
+                                    "are read (time: now)"));
     }
   }
   if (!rule.multiline.empty()) {
     auto starts = record_starts::make(rule.multiline);
-    if (!starts) return with_context("multiline", starts.error());
+    if (!starts) return at_key("multiline", starts.error());
   }
   if (!rule.format.empty()) {
     if (auto named = check_format_name(rule.format); !named) {
-      return with_context("format", named.error());
+      return at_key("format", named.error());
     }
   }
   if (auto names = check_pod_labels(rule.pod_labels); !names) {
-    return with_context("pod_labels", names.error());
+    return at_key("pod_labels", names.error());
   }
   return {};
 }

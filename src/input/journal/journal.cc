@@ -4,6 +4,7 @@
 #include <array>
 
 #include "input/file/file_records.h"
+#include "oklog/base/error_cause.h"
 #include "oklog/base/text.h"
 #include "oklog/input/agent_formats.h"
 #include "oklog/input/journal_lookup.h"
@@ -49,27 +50,28 @@ result<unsigned> parse_journal_priority(std::string_view word) {
 result<> check_rule(const journal_rule& rule) {
   const auto is_empty = [](const std::string& text) { return text.empty(); };
   if (std::any_of(rule.units.begin(), rule.units.end(), is_empty)) {
-    return fail(errc::invalid, "a unit name is empty");
+    return blame_key("unit", fail(errc::invalid, "a unit name is empty"));
   }
   for (const std::string& match : rule.matches) {
     const std::size_t equals = match.find('=');
     if (equals != match.npos && is_field_name(std::string_view(match).substr(0, equals))) continue;
-    return fail(errc::invalid,
-                "\"" + match + "\" must have the form FIELD=value, such as _TRANSPORT=kernel");
+    return blame_key("match", fail(errc::invalid, "\"" + match +
+                                                      "\" must have the form FIELD=value, such as "
+                                                      "_TRANSPORT=kernel"));
   }
   for (const std::string& field : rule.fields) {
     if (field == "*" || field == "none" || is_field_name(field)) continue;
-    return fail(
-        errc::invalid,
-        "\"" + field + "\" is not a valid journal field. Use a name such as _UID, or * or none");
+    return blame_key("fields", fail(errc::invalid, "\"" + field +
+                                                       "\" is not a valid journal field. Use a "
+                                                       "name such as _UID, or * or none"));
   }
   if (!rule.multiline.empty() && rule.multiline != no_multiline) {
     const auto starts = record_starts::make(rule.multiline);
-    if (!starts) return with_context("multiline", starts.error());
+    if (!starts) return at_key("multiline", starts.error());
   }
   if (!rule.format.empty()) {
     const auto named = check_format_name(rule.format);
-    if (!named) return with_context("format", named.error());
+    if (!named) return at_key("format", named.error());
   }
   return {};
 }

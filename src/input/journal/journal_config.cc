@@ -107,7 +107,7 @@ result<std::vector<journal_rule>> read_journal_rules(const yaml_node& node,
     }
     TRY(known->read(rule, entry.value, part_of(where, name)));
   }
-  if (auto checked = check_rule(rule); !checked) return wrong(node, where, checked.error().what);
+  if (auto checked = check_rule(rule); !checked) return wrong_input(node, where, checked.error());
   std::vector<journal_rule> out;
   const std::string key = part_of(where, "journal");
   TRY_LET(const std::vector<std::string> places, read_words(node["journal"], key));

@@ -92,7 +92,7 @@ class Reload(ConfigCase):
         self.assertIn(b"Agent web7", self.shown(warning, "status", "-store", node.api).stdout)
         self.shown("green tea", "query", "-store", node.api, "-where", "env=test")
         self.assertIn('only after a restart" settings=label', self.agent_log())
-        for text, why in (("label: {env: test}\nack: maybe\n", "would fail to restart: -ack"),
+        for text, why in (("label: {env: test}\nack: maybe\n", "agent.yaml: line 2: -ack"),
                           ("label: {env: test}\ninputs: [{pth: /a}]\n", "inputs[0].pth"),
                           ("label: {env: test}\ninputs: [{name: orders, kafka: 127.0.0.1:1, topics: a, settings: /no/such}]\n",
                            "/no/such")):
@@ -143,7 +143,7 @@ class Variables(ConfigCase):
         self.assertIn(b"line 2: the value is empty because the environment variable NONE is empty",
                       check("ingeststore", "site: a\naccess: ${NONE}\n"))
         self.assertNotIn(b"is empty", check("ingeststore", "site: a${NONE}\naccess: ${NONE:-}\n"))
-        self.assertIn(b'-config: ingesters: "": expected a host name', check("forward", "ingesters: ${NONE}\n"))
+        self.assertIn(b'line 1: ingesters: "": expected a host name', check("forward", "ingesters: ${NONE}\n"))
 
     def test_applying_an_agent_input_that_contains_an_environment_variable_warns_that_it_is_not_expanded(self) -> None:
         path = self.write("web.yaml", "name: web\npath: /var/log/${APP}.log\n")

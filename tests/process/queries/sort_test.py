@@ -92,6 +92,34 @@ class Sorting(cluster.ClusterCase):
         # The directories also hold the audit log of the case.
         self.check_source("-topic", "default", *(word for node in nodes for word in ("-files", node.where)))
 
+    def test_versions_are_sorted_in_natural_order_even_if_some_of_them_are_numbers(self):
+        versions = ["1.9", "1.10", "2.9.1", "v2.13.2", "2.14.0", "3", "10.0.0"]
+        nodes = self.three("ingeststore", "ingeststore", "ingeststore")
+        self.formed(nodes)
+        # Some blocks hold only numbers, and are large enough to be stored as columns.
+        logs = ["".join(f"request={n} version={version}\n" for n in range(1400)) for version in versions]
+        for n, log in enumerate(logs):
+            nodes[n % 3].forward(log.encode(), "-topic", f"t{n}")
+        oklog.until(lambda: all(node.queue_is_empty() for node in nodes), "the lines to be stored")
+
+        def check(*source):
+            out, notes = self.attempt("query", *source, "-sort", "version:asc", "-m", "10000", "-fields", "version")
+            self.assertEqual((list(dict.fromkeys(out.split())), len(out.split()), notes), (versions, 9800, ""))
+            self.assertEqual(self.attempt("query", *source, "-sort", "version", "-m", "1", "-fields", "version")[0], "10.0.0\n")
+
+        check("-files", self.file("app.log", "".join(logs)))
+        for node in nodes:
+            check("-store", node.api)
+        for node in nodes:
+            node.stop()
+        check(*(word for node in nodes for word in ("-files", node.where)))
+
+    def test_a_rare_value_that_resembles_a_version_does_not_change_the_order_of_numbers(self):
+        path = self.file("app.log", "x=0.25\n" * 10 + "x=1.2.3\nx=0.5\n")
+        out, notes = self.attempt("query", "-sort", "x", "-m", "1", path)
+        self.assertEqual(out, "x=0.5\n")
+        self.assertIn("left out 1 of 12 matching lines", notes)
+
     def test_lines_in_a_small_text_block_are_fetched_by_their_exact_ids(self):
         node = self.node(*oklog.QUICK).start()
         for line in (b"x=1\n", b"x=3\n", b"x=2\n"):
@@ -126,7 +154,7 @@ class Sorting(cluster.ClusterCase):
                               ("-calc percent(status=500,503)", "status~^(500|503)$"), ("-calc count(path=/a/*)", "wildcard"),
                               ("-calc percent(status>=500&&path=/a)", "a single condition"),
                               ("-calc distinct(user)", "count(distinct user)"), ("-distinct user", "count(distinct FIELD)"),
-                              ("-sum bytes", "sum(bytes)"), ("-sort took -desc", "highest values first")):
+                              ("-percentile 95", "p95(took)"), ("-slowest 10", "-sort took -m 10")):
             with self.subTest(flags):
                 self.assertIn(advice, self.attempt("query", *flags.split(), "-files", path, code=2)[1])
 
