@@ -1058,6 +1058,7 @@ std::string agent::status_json() const {
     s["oldest_seconds"] = oldest == 0 || now < oldest ? 0 : (now - oldest) / 1000;
     s["waited_seconds"] = waited() / std::chrono::seconds(1);
     if (const std::string wait = long_wait(); !wait.empty()) s["warning"] = wait;
+    if (const std::string note = sink_->pause_note(); !note.empty()) s["note"] = note;
     s["blocks_set_aside"] = aside;
     s["refused_bytes"] = spool_->aside_bytes();
     s["refused_bytes_max"] = config_.spool_bytes;

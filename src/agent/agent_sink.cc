@@ -355,6 +355,17 @@ bool agent_sink::has_room(bool old) const {
   return spool_.bytes() < how_.spool_bytes;
 }
 
+std::string agent_sink::pause_note() const {
+  if (spool_.bytes() >= how_.spool_bytes) {
+    return std::string("the spool is full (-spool.size), so reading is paused") +
+           (how_.on_full == full_policy::block ? "" : " or lines are dropped (-on-full)") +
+           " until queued lines are delivered";
+  }
+  if (spool_.old_bytes() < how_.spool_bytes / 2) return "";
+  return "the half of the spool that old lines may use is full (-spool.size), so reading them is "
+         "paused until queued lines are delivered";
+}
+
 // Drops a block for `-on-full drop-oldest`. Returns false if no block may be dropped.
 bool agent_sink::make_room() {
   const auto number = out_.droppable();

@@ -113,6 +113,8 @@ class agent_sink final : public input::sink {
     room_.notify();
     work_.notify();  // Wake the writer so that it records the finished blocks.
   }
+  // Explains that reading is paused if the spool is at a size limit. Otherwise, this is empty.
+  std::string pause_note() const;
   std::uint64_t dropped() const { return dropped_; }
   const std::string& disk_error() const { return disk_error_; }  // Empty unless writes fail.
   std::uint64_t unwritten_records() const { return added_ - written_; }  // Not yet in the spool.

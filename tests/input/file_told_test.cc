@@ -7,6 +7,7 @@
 #include "input/told_disk.h"
 #include "oklog/env/task_group.h"
 #include "oklog/input/files.h"
+#include "oklog/loss/log.h"
 
 namespace oklog::input {
 namespace {
@@ -26,7 +27,7 @@ class told_machine {
   ~told_machine() { stop(); }
 
   void start() {
-    input_ = std::make_unique<file_input>(disk_.env(), rules_);
+    input_ = std::make_unique<file_input>(losses_.environment(disk_.env()), rules_);
     tasks_ = std::make_unique<env::task_group>(host_.env().loop);
     tasks_->spawn(run_told(input_.get(), &sink_));
   }
@@ -56,6 +57,20 @@ class told_machine {
   file_input& input() { return *input_; }
   memory_sink& kept() { return sink_.kept(); }
   void set_full(bool full) { sink_.full = full; }
+  std::uint64_t behind(const std::string& path) {
+    const std::vector<source_status> all = input_->status();
+    const auto found = std::ranges::find(all, path, &source_status::name);
+    REQUIRE(found != all.end());
+    return found->behind;
+  }
+  // Returns the number of bytes that were reported as lost, by path.
+  std::map<std::string, std::string> lost_bytes() {
+    std::map<std::string, std::string> out;
+    for (loss::entry e : losses_.entries()) {
+      if (e.code == "file_deleted") out[e.subject] = e.values["bytes"];
+    }
+    return out;
+  }
   strings read() { return kept().texts(); }
 
  private:
@@ -66,6 +81,8 @@ class told_machine {
   told_disk disk_;
   std::vector<file_rule> rules_;
   full_sink sink_;
+  metrics_registry metrics_;
+  loss::log losses_{host_.env(), metrics_};
   std::unique_ptr<file_input> input_;
   std::unique_ptr<env::task_group> tasks_;
 };
@@ -203,6 +220,54 @@ TEST_CASE("files: a file that is deleted before the agent can open it is reporte
   m.start();
   m.pass(20min);
   CHECK(m.read().size() == 7);
+}
+
+TEST_CASE("files: the backlog and losses include text that is written while the sink is full",
+          "[input]") {
+  const std::string blocked = "/var/log/blocked.log";
+  const std::string waiting = "/var/log/waiting.log";
+  told_machine m({told_logs});
+  for (const std::string& path : {blocked, waiting}) m.write(path, "first in " + path + "\n");
+  m.start();
+  m.pass(2s);
+  m.set_full(true);
+  m.write(blocked, "1\n");
+  const std::uint64_t outage_ms = m.now_ms();
+  m.pass(1s);
+  for (std::uint64_t round = 1; round <= 3; ++round) {
+    for (const std::string& path : {blocked, waiting}) m.write(path, "123456789\n");
+    m.pass(2s);
+    CHECK(m.behind(blocked) == 2 + 10 * round);
+    CHECK(m.behind(waiting) == 10 * round);
+    CHECK(m.input().read_until_ms() <= outage_ms);
+  }
+  using losses = std::map<std::string, std::string>;
+
+  SECTION("the files are deleted while the agent is stopped") {
+    m.write(blocked, "2\n");
+    m.stop();
+    for (const std::string& path : {blocked, waiting}) REQUIRE(m.disk().remove(path));
+    m.start();
+    m.pass(1min);
+    CHECK(m.lost_bytes() == losses{{blocked, "34"}, {waiting, "30"}});
+  }
+  SECTION("longer text that replaces the unread text is read and does not count as lost") {
+    REQUIRE((*m.disk().open_append(blocked))->truncate(0));
+    m.write(blocked, std::string(199, 'x') + "\n");
+    m.pass(2s);
+    CHECK(m.behind(blocked) == 32 + 200);
+    m.set_full(false);
+    m.pass(1min);
+    CHECK(m.lost_bytes() == losses{{blocked, "30"}});
+    CHECK(m.behind(blocked) == 0);
+  }
+  SECTION("the saved sizes are removed once the files have been read") {
+    m.set_full(false);
+    m.pass(5s);
+    CHECK(m.read().size() == 9);
+    CHECK(m.lost_bytes().empty());
+    for (const auto& [name, state] : m.kept().states()) CHECK_FALSE(name.starts_with("unread:"));
+  }
 }
 
 TEST_CASE(

@@ -153,6 +153,8 @@ namespace {
 // Returns the agent's losses and its inputs' notes, except for facts that are listed as problems.
 std::vector<std::string> agent_notes(const ordered_json& status) {
   std::vector<std::string> all;
+  const std::string paused = agent_text(member_in(status, "spool"), "note");
+  if (!paused.empty()) all.push_back(paused);
   std::set<std::string> problems{"input_failing", "spool_unwritable", "lines_set_aside"};
   if (count_in(member_in(status, "spool"), "dropped") > 0) problems.insert("spool_full");
   if (count_in(member_in(status, "output"), "refused") > 0)

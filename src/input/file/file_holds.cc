@@ -1,16 +1,21 @@
 // Keeps files open while their lines wait, for example because the spool is full, so that they can
 // still be read after they are deleted. A held descriptor is used only once its file is gone.
+// Waiting files are also measured, so that the status and loss reports include their growth.
 
 #include <algorithm>
 
 #include "input/file/file_containers.h"
 #include "input/file/file_input_impl.h"
+#include "oklog/base/text.h"
 #include "oklog/env/task_group.h"
 
 namespace oklog::input {
 namespace {
 
-constexpr duration deleted_checked_every = std::chrono::seconds(1);
+constexpr duration measured_every = std::chrono::seconds(1);
+// A growing file's size is saved again when its unread part has grown by one part in this many, so
+// that a long outage adds little to a spool that is already full.
+constexpr std::uint64_t saved_growth_parts = 16;
 // A deleted file occupies disk space while it is held, so such files may exceed this total size for
 // only a short time.
 constexpr std::uint64_t deleted_bytes_max = std::uint64_t{256} << 20;
@@ -34,6 +39,35 @@ struct file_hold {
     if (const auto text = open_text(file)) head = opening_of(**text, facts->modified).head;
   }
 };
+
+struct file_measurement {
+  std::string id;
+  state_ptr state;
+  std::optional<allowed_paths> within;
+  std::shared_ptr<env::file> file;            // If null, state->place is opened.
+  std::optional<env::file_facts> facts = {};  // Stays empty if the file is compressed.
+  bool same_text = false;
+
+  void measure(env::filesystem& fs) {
+    std::shared_ptr<env::file> from = file;
+    if (!from) {
+      auto opened = open_place(fs, within, state->place);
+      if (!opened) return;
+      from = std::move(*opened);
+    }
+    const auto found = from->facts();
+    if (!found || (!file && found->inode != state->inode)) return;
+    const auto text = open_text(from);
+    if (!text || (*text)->packed()) return;
+    facts = *found;
+    same_text =
+        !state->has_text() || compare_text(**text, *state).is == text_likeness::degree::whole;
+  }
+};
+
+bool waits_to_be_read(const followed_file& f) {
+  return f.active && (f.busy || f.news) && (!f.gone || f.opened);
+}
 
 }  // namespace
 
@@ -80,39 +114,55 @@ env::awaitable<void> file_input::impl::hold_files() {
   }
 }
 
-// Measures the deleted files that are open and waiting to be read.
-env::awaitable<void> file_input::impl::check_deleted_files() {
-  if (env_.clock.boot() - deleted_checked_ < deleted_checked_every) co_return;
-  deleted_checked_ = env_.clock.boot();
-  struct measured_file {
-    std::string id;
-    std::shared_ptr<env::file> file;
-    std::optional<env::file_facts> facts = {};
+// Returns the waiting files that are open, and a limited number of others that were written to.
+// Only scans measure the rest.
+file_input::impl::files file_input::impl::files_to_measure() const {
+  files out;
+  std::size_t closed = 0;
+  const auto add = [&](followed_file* f) {
+    if (!waits_to_be_read(*f)) return;
+    const bool is_open = f->busy || f->opened || f->held;
+    if (is_open || (f->written && closed++ < open_files_max)) out.push_back(f);
   };
-  const auto waits = [](const followed_file* f) {
-    return f != nullptr && f->gone && f->opened && f->news && !f->busy;
-  };
-  std::vector<measured_file> all;
-  for (const followed_file* f : table_.awake()) {
-    if (waits(f)) all.push_back({f->id, f->opened->file});
+  for (followed_file* f : table_.awake()) add(f);
+  for (followed_file* f : table_.in_backlog()) {
+    if (!f->awake) add(f);
+  }
+  return out;
+}
+
+env::awaitable<void> file_input::impl::measure_waiting_files(bool stopping) {
+  if (!stopping && env_.clock.boot() - measured_at_ < measured_every) co_return;
+  measured_at_ = env_.clock.boot();
+  std::vector<file_measurement> all;
+  for (const followed_file* f : files_to_measure()) {
+    const std::shared_ptr<open_file>& open = f->opened ? f->opened : f->held;
+    all.push_back({f->id, f->latest(), rules_[f->rule].is.within, open ? open->file : nullptr});
   }
   if (all.empty()) co_return;
-  const auto measure = [&all] {
-    for (measured_file& one : all) {
-      if (const auto facts = one.file->facts()) one.facts = *facts;
-    }
+  const auto measure = [&] {
+    for (file_measurement& one : all) one.measure(env_.fs);
   };
   co_await env::offload(env_.loop, measure);
-  for (const measured_file& one : all) {
+  for (const file_measurement& one : all) {
     followed_file* f = table_.find(one.id);
-    if (!waits(f) || !one.facts) continue;
-    if (one.facts->bytes > f->bytes) {
-      f->bytes = one.facts->bytes;
-      f->modified = one.facts->modified;
-      f->grown = env_.clock.boot();
-      f->tried = 0;
+    if (f == nullptr || !waits_to_be_read(*f) || f->latest() != one.state) continue;
+    // The size of a file with reserved space does not show how much text it has.
+    if (one.facts && !f->reserved) {
+      f->measured.other_bytes = one.same_text ? 0 : one.facts->bytes;
+      if (one.same_text) {
+        f->measured.bytes = one.facts->bytes;
+        f->measured.modified = one.facts->modified;
+      }
     }
-    co_await save_unread_size(one.id);
+    if (f->gone && !f->busy) f->apply_measured_size(env_.clock.boot());
+    const bool deleted = f->gone || (one.facts && !one.facts->linked);
+    const bool waited = std::exchange(f->measured.waited, true);
+    // Without a hash of its text, the next run would report a file as lost even if it read a copy.
+    const bool is_known = one.same_text && one.state->has_text();
+    const bool exact = deleted || stopping;
+    const bool saves = deleted || (is_known && (waited || stopping));
+    if (saves) co_await save_unread_size(one.id, exact);
   }
   release_large_files();
 }
@@ -134,20 +184,31 @@ void file_input::impl::release_large_files() {
   }
 }
 
-// A deleted file's unread lines are lost if the agent stops, so this lets the next run report them.
-env::awaitable<void> file_input::impl::save_unread_size(std::string id) {
+// Lets the next run report the unread lines of a file that is deleted by then.
+env::awaitable<void> file_input::impl::save_unread_size(std::string id, bool exact) {
   const followed_file* f = table_.find(id);
   if (f == nullptr) co_return;
-  const std::uint64_t bytes = std::max(f->text_bytes(), f->latest()->offset);
-  if (bytes <= f->state->offset) co_return;
+  const std::uint64_t offset = f->state->offset;
+  const std::uint64_t bytes = std::max({f->text_bytes(), f->measured.bytes, f->latest()->offset});
+  if (bytes <= offset) co_return;
   position size{std::string(unread_prefix) + id, std::to_string(bytes)};
-  const auto saved = sink_->states().find(size.source);
-  if (saved != sink_->states().end() && saved->second == size.state) co_return;
+  if (const auto saved = sink_->states().find(size.source); saved != sink_->states().end()) {
+    const std::uint64_t before = parse_number<std::uint64_t>(saved->second).value_or(0);
+    const std::uint64_t tolerance = exact ? 0 : (bytes - offset) / saved_growth_parts;
+    if (bytes >= before && bytes - before <= tolerance) co_return;
+  }
   if (!sink_->states().contains(id)) {
-    position unread{id, to_text(*f->state)};
+    file_state first = *f->state;
+    if (!first.has_text()) first.head = f->latest()->head;
+    position unread{id, to_text(first)};
     co_await note(std::move(unread));
   }
   co_await note(std::move(size));
+}
+
+void file_input::impl::forget_unread_size(const followed_file& f) {
+  const std::string name = std::string(unread_prefix) + f.id;
+  if (sink_->states().contains(name)) sink_->forget(name);
 }
 
 }  // namespace oklog::input

@@ -94,7 +94,7 @@ void file_input::impl::restore() {
   for (const auto& [source, state] : sink_->states()) {
     if (!source.starts_with(unread_prefix)) continue;
     followed_file* f = table_.find(std::string_view(source).substr(unread_prefix.size()));
-    if (f != nullptr) f->bytes = parse_number<std::uint64_t>(state).value_or(0);
+    if (f != nullptr) f->bytes = f->measured.bytes = parse_number<std::uint64_t>(state).value_or(0);
     if (f == nullptr) useless.push_back(source);
   }
   for (const std::string& source : useless) sink_->forget(source);
@@ -117,6 +117,7 @@ env::awaitable<result<>> file_input::impl::run(sink& to) {
   co_await follow();
   tasks.stop();
   co_await tasks.join();
+  co_await measure_waiting_files(true);
   co_return result<>();
 }
 

@@ -34,7 +34,7 @@ inline constexpr duration just_written = std::chrono::minutes(1);
 // The name prefixes of the saved states for files and for previously used patterns.
 inline constexpr std::string_view file_prefix = "file:";
 inline constexpr std::string_view pattern_prefix = "files:";
-// Precedes the ID of a deleted file that had unread lines. The state is the file's size.
+// Precedes the ID of a waiting or deleted file with unread lines. The state is the file's size.
 inline constexpr std::string_view unread_prefix = "unread:";
 
 struct active_rule {
@@ -94,9 +94,11 @@ class file_input::impl {
   // These functions are in file_holds.cc.
   bool stays_open(const followed_file& f) const;
   env::awaitable<void> hold_files();
-  env::awaitable<void> check_deleted_files();
+  files files_to_measure() const;
+  env::awaitable<void> measure_waiting_files(bool stopping);
   void release_large_files();
-  env::awaitable<void> save_unread_size(std::string id);
+  env::awaitable<void> save_unread_size(std::string id, bool exact);
+  void forget_unread_size(const followed_file& f);
 
   // These functions are in file_unseen.cc.
   void take_event(const env::dir_changes::event& event, boot_time earliest);
@@ -205,7 +207,7 @@ class file_input::impl {
   std::set<std::string> watched_;  // The directories that have change notifications.
   boot_time told_{};               // Change notifications have been processed up to this time.
   std::optional<boot_time> overflowed_;  // When change notifications were last lost.
-  boot_time deleted_checked_{};
+  boot_time measured_at_{};
   bool surveyed_ = false;
   std::uint64_t surveyed_version_ = 0;  // The version of the rules that the last scan used.
   bool surveying_ = false;

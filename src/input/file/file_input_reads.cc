@@ -19,6 +19,14 @@ constexpr duration next_millisecond = std::chrono::milliseconds(2);
 // A file without change notifications may be on a network filesystem and briefly appear truncated.
 constexpr duration remote_doubt = std::chrono::minutes(1);
 
+// Records the result of a read before its lines are passed to the sink, which may block.
+void note_under_way(followed_file& f, const file_reading& r) {
+  f.under_way = r.after;
+  if (r.is != file_reading::outcome::read) return;
+  const std::uint64_t bytes = r.opened->text->packed() ? 0 : r.text_end.value_or(r.facts.bytes);
+  f.measured = {bytes, r.facts.modified};
+}
+
 }  // namespace
 
 bool file_input::impl::has_room(followed_file& f) {
@@ -238,7 +246,7 @@ env::awaitable<void> file_input::impl::read(files which) {
   // accept timestamps in the future.
   const auto is_early = [](const read_order& o) { return o.after_ms >= o.stamp; };
   if (std::ranges::any_of(orders, is_early)) co_await env_.loop.sleep(next_millisecond);
-  for (std::size_t i = 0; i < which.size(); ++i) which[i]->under_way = readings[i].after;
+  for (std::size_t i = 0; i < which.size(); ++i) note_under_way(*which[i], readings[i]);
   bool going = true;
   for (std::size_t i = 0; i < which.size(); ++i) {
     followed_file& f = *which[i];
@@ -393,6 +401,7 @@ void file_input::impl::take_outcome(followed_file& f, const file_reading& readin
   if (!f.told) f.written.reset();
   if (!f.told && reading.named) f.displaced = false;
   const bool moved = f.state->offset != before || !reading.parts.empty();
+  if (reading.ended || f.behind() == 0) forget_unread_size(f);
   if (reading.ended) {
     file_state done = *f.state;
     done.complete = true;
@@ -407,7 +416,8 @@ void file_input::impl::take_outcome(followed_file& f, const file_reading& readin
   if (packed) f.bytes_when_found = std::numeric_limits<std::uint64_t>::max();
   // The file was renamed, so another file may now have its name.
   if (!reading.named && !f.gone) look_again_at(f);
-  f.news = moved && (packed || f.left() > 0);
+  // The file may have grown while this read was waiting for the sink.
+  f.news = (moved && (packed || f.left() > 0)) || f.measured.bytes > f.bytes;
   if (!f.news) f.all_read = now;
   if (!moved) f.backlog = false;
   if (!moved) f.ended_at = f.bytes;

@@ -41,7 +41,7 @@ env::awaitable<void> file_input::impl::look_around() {
     const bool stopped = co_await env::is_cancelled();
     if (stopped) co_return;
     co_await hold_files();
-    co_await check_deleted_files();
+    co_await measure_waiting_files(false);
     file_scope due = agenda_.take_due(env_.clock.boot());
     if (!due.empty()) {
       co_await survey(std::move(due));
@@ -211,7 +211,7 @@ env::awaitable<void> file_input::impl::take_findings(const file_scan_request& or
     return !held.contains(source) && (scope.holds(source) || !order.doubts.held.contains(source));
   });
   for (const std::string& source : held) agenda_.add_later(source, now + look_again_after);
-  for (const std::string& id : missing_busy) co_await save_unread_size(id);
+  for (const std::string& id : missing_busy) co_await save_unread_size(id, true);
   std::vector<position> changes = doubts_.update_unrelated(scope, found.unrelated);
   for (position& at : changes) {
     if (at.state.empty()) {

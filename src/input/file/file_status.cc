@@ -27,8 +27,7 @@ void file_input::impl::report_gone(followed_file& f) {
   if (!looked && env_.clock.boot() - *f.gone < search_time) return;
   f.told_gone = true;
   gone_.push_back(f.id);
-  const std::string unread = std::string(unread_prefix) + f.id;
-  if (sink_->states().contains(unread)) sink_->forget(unread);
+  forget_unread_size(f);
   const std::string& source = f.state->source;
   const std::size_t rule = f.active ? f.rule : first_rule_of(source);
   if (f.passed_over || rule == rules_.size()) return;

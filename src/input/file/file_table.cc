@@ -132,6 +132,17 @@ void followed_file::forget_other_text() {
   bytes = std::max(seen_bytes, state->offset);
 }
 
+void followed_file::apply_measured_size(boot_time now) {
+  measured.other_bytes = 0;
+  // A closed file whose text is unknown may have a copy that is read but cannot be recognised.
+  if (!state->has_text() && !opened && !held) measured = {};
+  if (measured.bytes <= bytes) return;
+  bytes = measured.bytes;
+  modified = std::max(modified, measured.modified);
+  grown = now;
+  tried = 0;
+}
+
 void followed_file::note_size(const file_reading& reading, boot_time now) {
   const std::uint64_t before = text_bytes();
   bytes = reading.facts.bytes;
@@ -479,6 +490,7 @@ void file_table::take(const scanned_file& found, boot_time now, bool first) {
     f->close();
     f->written.reset();
     f->reserved.reset();
+    f->measured = {};
     free_place(*f);
     f->state = found.state;
     f->other.reset();
@@ -510,6 +522,7 @@ void file_table::missing(const std::string& id, boot_time now) {
   f->gone = now;
   f->tried = 0;
   if (f->other) f->forget_other_text();
+  f->apply_measured_size(now);
   free_place(*f);
   // A deleted file that is still open can be read to its end.
   f->opened_early = !f->opened && f->held;
@@ -588,6 +601,7 @@ void file_table::split(followed_file& f, const std::string& new_id, boot_time no
   f.news = false;
   f.close();
   f.forget_other_text();
+  f.apply_measured_size(now);
   reorder(f);
   wake(f);
 }

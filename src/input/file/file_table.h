@@ -38,6 +38,15 @@ struct reserved_space {
   wall_time searched_modified{};
 };
 
+// The size of a file at its last read, or later if it has had to wait (see file_holds.cc). This is
+// separate from followed_file::bytes, which scans use to detect changes.
+struct measured_size {
+  std::uint64_t bytes = 0;  // The size of the text that the file's position refers to.
+  wall_time modified{};
+  std::uint64_t other_bytes = 0;  // The size of any text that has replaced that text.
+  bool waited = false;            // True if the file has been measured since its last read.
+};
+
 struct followed_file {
   std::string id;  // The key of the saved state, of the form "file:...".
   state_ptr state;
@@ -50,6 +59,7 @@ struct followed_file {
   std::uint64_t bytes = 0;
   std::optional<reserved_space> reserved;  // Set if the last read reached such space.
   wall_time modified{};
+  measured_size measured;
   boot_time grown{};     // When the file was last seen to change.
   boot_time found{};     // When the agent began to follow the file.
   boot_time filled{};    // Like `found`, but not before the file was first seen to have text.
@@ -125,7 +135,10 @@ struct followed_file {
   // unread. The result is then at least 1, because a copy of the old text may have unread lines.
   std::uint64_t behind() const {
     const bool has_copy = other || (gone && !looked_for);
-    return has_copy ? std::max<std::uint64_t>(bytes, 1) : left();
+    if (has_copy) return std::max<std::uint64_t>(bytes, 1);
+    if (state->complete) return 0;
+    const std::uint64_t unread = measured.bytes - std::min(measured.bytes, state->offset);
+    return std::max(left(), unread + measured.other_bytes);
   }
   bool within_old_bytes() const { return state->offset < bytes_when_found; }
   bool in_backlog() const { return backlog && within_old_bytes(); }
@@ -142,6 +155,8 @@ struct followed_file {
   }
   // Resets `bytes` to the size of the original text, after different content was found in the file.
   void forget_other_text();
+  // Adds the text that was written while the file waited to `bytes`. Call this when it is gone.
+  void apply_measured_size(boot_time now);
   // Updates the size of the file and of its text after a successful read.
   void note_size(const file_reading& reading, boot_time now);
   // Returns true if the next read should search all of the reserved space for text.

@@ -76,8 +76,16 @@ class ShortLivedFiles(AgentCase):
     def fill_spool(self, node):
         freeze(node.process)
         self.addCleanup(node.process.send_signal, signal.SIGCONT)
-        Container(self.root, "busy").write(*(base64.b64encode(os.urandom(750)).decode() for _ in range(12_000)))
+        busy = Container(self.root, "busy")
+        busy.write(*(base64.b64encode(os.urandom(750)).decode() for _ in range(12_000)))
         oklog.until(lambda: self.status()["spool"]["bytes"] >= 1 << 20, "the spool to be full")
+        return busy
+
+    def until_measured(self, log):
+        """Waits until the status accounts for every byte of the file."""
+        def known_bytes():
+            return sum(i["position"] + i["behind"] for i in self.status()["inputs"] if i["name"] == str(log))
+        oklog.until(lambda: known_bytes() == log.stat().st_size, f"the status to show the size of {log.name}")
 
     def run_job(self, agent, name):
         job = Container(self.root, name)
@@ -104,6 +112,29 @@ class ShortLivedFiles(AgentCase):
             self.stored(node, f"result of job{number}.")
         self.assertIn(b"result of job0.", node.query("-from", "1d", "-where", "container=job0").stdout)
         self.assertEqual(self.losses(), {})
+
+    def test_the_status_says_that_a_full_spool_has_paused_reading(self):
+        node, _ = self.start("-spool.size", "1MiB")
+        self.assertNotIn("paused", self.agent_status())
+        self.fill_spool(node)
+        self.assertIn("Note: The spool is full (-spool.size), so reading is paused", self.agent_status())
+        node.process.send_signal(signal.SIGCONT)
+        oklog.until(lambda: "paused" not in self.agent_status(), "the note to disappear")
+
+    def test_the_backlog_and_the_loss_include_lines_written_while_the_spool_is_full(self):
+        node, agent = self.start("-spool.size", "1MiB")
+        busy = self.fill_spool(node)
+        for _ in range(2):
+            busy.write(*["more"] * 1000)
+            self.until_measured(busy.log)
+        busy.write("the last line")
+        size = busy.log.stat().st_size
+        position = next(i["position"] for i in self.status()["inputs"] if i["name"] == str(busy.log))
+        agent.terminate()
+        agent.wait(oklog.PATIENCE)
+        busy.remove()
+        self.agent(*self.patterns, "-spool.size", "1MiB", node.durable)
+        self.assertEqual(self.loss("file_deleted", busy.log)["values"], {"bytes": str(size - position)})
 
     def test_the_first_lost_file_of_a_new_container_is_counted(self):
         node, agent = self.start()
