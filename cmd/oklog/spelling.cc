@@ -47,8 +47,9 @@ constexpr synonym synonyms[] = {
     {as_command, "filter sample discard ignore throttle", "drop"},
     {as_command, "alarm alerting notify monitor rules", "alert"},
     {as_command, "export copy", "output run",
-     " That command sends lines to files or another system. See also \"oklog backup\" and \"oklog "
-     "config export\"."},
+     " That command sends lines to files or another system, and keeps following new lines unless "
+     "you add -to now. To save a time range in one file, use `oklog query -from 1d > FILE`. See "
+     "also \"oklog backup\" and \"oklog config export\"."},
     {as_command, "snapshot", "backup"},
     {as_command, "recover recovery", "restore"},
     {as_command, "outputs sink sinks", "output"},
