@@ -486,7 +486,8 @@ TEST_CASE("input losses: a file that changes while the agent cannot read is read
   REQUIRE(entries.size() == 1);
   CHECK(entries[0].subject == app_log);
   CHECK(entries[0].times == 1);
-  CHECK(entries[0].code == "file_replaced");
+  // A paused agent has measured the file, so it is certain that lines are missing.
+  CHECK(entries[0].code == (paused ? "file_deleted" : "file_replaced"));
   CHECK(entries[0].to - entries[0].from > 3min);
 }
 

@@ -95,7 +95,10 @@ TEST_CASE(
 TEST_CASE("peer caller: a node without a keyring signs only requests to itself", "[node]") {
   caller_node n;
   CHECK(n.convinces(address("127.0.0.1"), 1));
-  CHECK_FALSE(n.self.prove(address("10.0.0.2"), n.over, n.question));
+  const auto header = n.self.prove(address("10.0.0.2"), n.over, n.question);
+  REQUIRE(header);
+  CHECK(header->name == "X-Oklog-Recipients");
+  CHECK(header->value == format(n.members.all().at(1).id));
 }
 
 TEST_CASE(

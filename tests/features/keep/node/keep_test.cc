@@ -152,7 +152,7 @@ TEST_CASE("B10: the warning about a removed rule names its topic before its obje
   REQUIRE(c.soon([&] { return !c.keys("hours/").empty(); }));
   REQUIRE(c.ask(0, http::method::del, "/-/keep?topic=audit").status == 200);
   REQUIRE(c.soon([&] { return c.says(0, "and 0 objects will be permanently deleted"); }, 15min));
-  CHECK_THAT(c.warnings(0), Catch::Contains("run `oklog keep audit -disk 2d -bucket 2y`"));
+  CHECK_THAT(c.warnings(0), Catch::Contains("run `oklog retention audit -disk 2d -bucket 2y`"));
 }
 
 TEST_CASE(
