@@ -47,6 +47,16 @@ bool only_names_machine(const label& l) {
   return l.name == host_label || l.name == sender_label || l.name == tenant_label;
 }
 
+// Labels decide which lines share a source, so the context may lack lines if they cannot be read.
+labels_table labels_for_context(const block_ref& ref, const stream_labels& own,
+                                std::vector<std::string>& failures) {
+  const auto file = ref.labels ? ref.labels->get() : result<labels_table>(labels_table());
+  if (file) return labels_of(ref, own);
+  const std::string failure = "context: " + file.error().what;
+  if (std::ranges::find(failures, failure) == failures.end()) failures.push_back(failure);
+  return own.empty() ? nullptr : std::make_shared<const stream_labels>(own);
+}
+
 }  // namespace
 
 std::uint64_t context_source(std::uint64_t stream, const label_set* labels, bool by_labels) {
@@ -133,7 +143,7 @@ bool neighbours::may_hold(const neighbourhood& of, const block_ref& ref) {
   if (!of.is_process()) return may_have_stream(ref, of.stream);
   const auto [sources, fresh] = sources_.try_emplace({ref.streams.get(), of.topic});
   if (fresh) {
-    const labels_table labels = labels_of(ref, {});
+    const labels_table labels = labels_for_context(ref, {}, failures_);
     for (const std::uint64_t stream : *ref.streams) {
       sources->second.push_back(source_of(of.topic, stream, labels));
     }
@@ -293,7 +303,7 @@ result<> neighbours::load_columns(const block_ref& ref, open_block& b) {
   }
   TRY_LET(const erased_lines hidden, find_erased_lines(ref, q_.erased));
   b.erased = split_off_erased(b.columns.runs, hidden);
-  if (q_.needs_labels()) b.labels = labels_of(ref, b.columns.labels);
+  if (q_.needs_labels()) b.labels = labels_for_context(ref, b.columns.labels, failures_);
   return {};
 }
 
