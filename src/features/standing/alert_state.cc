@@ -179,8 +179,11 @@ void saved_progress::forget_matches_to(std::int64_t ms) {
 
 void saved_progress::merge(const saved_progress& other) {
   if (other.started_ms == 0) return;
+  // A job that started without the saved state has not read the lines from before its start.
+  const std::int64_t first_end = std::min(complete_ms, other.complete_ms);
+  const bool has_gap = started_ms != 0 && first_end < std::max(started_ms, other.started_ms);
   started_ms = started_ms == 0 ? other.started_ms : std::min(started_ms, other.started_ms);
-  complete_ms = std::max(complete_ms, other.complete_ms);
+  complete_ms = has_gap ? first_end : std::max(complete_ms, other.complete_ms);
   forget_matches_to(other.listed_after_ms);
   for (const ulid& id : other.matches) add_match(id);
 }

@@ -131,4 +131,18 @@ TEST_CASE("alert state: announcements and progress survive saving, and merge in 
   CHECK(forward.progress.matches.size() + unlisted == 100);
 }
 
+TEST_CASE("A1: a job that started without the saved state does not hide the time before its start",
+          "[standing]") {
+  const saved_progress before_outage{.started_ms = 500, .complete_ms = 4000};
+  const saved_progress without_state{.started_ms = 9000, .complete_ms = 9500};
+  for (const bool is_reversed : {false, true}) {
+    saved_progress merged = is_reversed ? without_state : before_outage;
+    merged.merge(is_reversed ? before_outage : without_state);
+    CHECK(merged == before_outage);
+    merged.merge({.started_ms = 500, .complete_ms = 9200});
+    merged.merge(without_state);
+    CHECK(merged.complete_ms == 9500);
+  }
+}
+
 }  // namespace oklog::standing
