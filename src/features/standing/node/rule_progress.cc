@@ -181,12 +181,23 @@ env::awaitable<result<rule_progress::unseen_count>> rule_progress::count_unseen(
   // Late matches may have been added to the list meanwhile, and may have displaced others.
   std::set<ulid> listed(listed_before.begin(), listed_before.end());
   listed.insert(progress_.matches.begin(), progress_.matches.end());
-  const auto seen =
-      static_cast<std::uint64_t>(std::ranges::count_if(listed, [lines](const ulid& id) {
-        return std::cmp_greater(id.ms(), lines.begin) && std::cmp_less_equal(id.ms(), lines.end);
-      }));
+  std::erase_if(listed, [lines](const ulid& id) {
+    return std::cmp_less_equal(id.ms(), lines.begin) || std::cmp_greater(id.ms(), lines.end);
+  });
   const std::uint64_t total = counted.lines[""];
-  co_return unseen_count{total - std::min(total, seen), counted.covered.may_lack_lines()};
+  const std::uint64_t seen = std::min<std::uint64_t>(total, listed.size());
+  unseen_count unseen{total - seen, counted.covered.may_lack_lines()};
+  if (seen == 0 || std::cmp_equal(listed.rbegin()->ms(), lines.end)) co_return unseen;
+  // Listed matches may have expired or been erased since, and must not cancel out later ones.
+  const auto newest = static_cast<std::int64_t>(listed.rbegin()->ms());
+  CO_TRY_LET(window_counts later, co_await count_total(with, rule_, newest + 1, lines.end));
+  const auto is_later = [&](const ulid& id) {
+    return std::cmp_greater(id.ms(), newest) && std::cmp_less_equal(id.ms(), lines.end);
+  };
+  if (std::ranges::none_of(progress_.matches, is_later)) {
+    unseen.lines = std::max(unseen.lines, later.lines[""]);
+  }
+  co_return unseen;
 }
 
 env::awaitable<result<>> rule_progress::check(const feed_setup& with, range interruption) {
