@@ -147,7 +147,7 @@ constexpr command_guide command_guides[] = {
 )",
      .words = "An argument that names an existing file is read as a file. Any other argument is "
               "the address of a node, written as HOST or HOST:PORT.",
-     .groups = {{"READ THIS MACHINE'S LOGS", "file system journal multiline"},
+     .groups = {{"READ THIS MACHINE'S LOGS", "file system journal multiline time"},
                 {"READ FROM KAFKA OR RABBITMQ", "kafka kafka.topic kafka.restore mq mq.queue"},
                 {"CONFIGURE", "config fleet tags"},
                 {"SEND", "topic label prefix ack token.file"}}},
