@@ -99,8 +99,9 @@ env::awaitable<result<>> send_drop_rule(env::environment env, const drop_options
   if (o.anyway || plan.objections.empty()) co_return result<>{};
   std::vector<std::string> why(plan.objections.size());
   std::ranges::transform(plan.objections, why.begin(), &api::notice::text);
-  co_return fail(errc::invalid,
-                 listed("nothing was changed, because this rule requires -anyway", why));
+  std::string refusal = "nothing was changed, because this rule requires -anyway";
+  if (!o.yes && !o.dry_run && !can_ask_person()) refusal += " (and -yes, as there is no terminal)";
+  co_return fail(errc::invalid, listed(std::move(refusal), why));
 }
 
 env::awaitable<result<>> add_drop_rule(env::environment env, const drop_options& o) {

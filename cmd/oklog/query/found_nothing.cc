@@ -71,6 +71,8 @@ std::string unsaid_warning(const pattern_flags& p, bool about_patterns, bool exp
     const bool of_pattern = w.parameter == "q" || w.parameter == "and";
     if (w.level == warning_level::certain || w.parameter == "not") continue;
     if (of_pattern ? about_patterns : !explained) return w.text;
+    // Unlike literal text, a query that can never match is not a choice that a script would make.
+    if (!explained && (w.code == "contradiction" || w.code == "nothing_to_invert")) return w.text;
   }
   return "";
 }

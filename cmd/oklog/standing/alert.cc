@@ -753,6 +753,16 @@ void declare(flags& f, alert_options& o) {
   f.add_positional(o.words);
 }
 
+// Returns the flag that the user probably meant by a word that follows the name.
+std::string advice_for_argument(const std::string& action, const std::string& word) {
+  if (action == "add") return "To search for text, use -search";
+  if ((action == "mute" || action == "pause") && parse_long_duration(word)) {
+    return "To set the duration, use -for " + word;
+  }
+  if (action == "mute" || action == "unmute") return "To choose one value of -by, use -only";
+  return "The usage is `oklog alert " + action + " NAME`";
+}
+
 std::optional<int> check_words(const alert_options& o) {
   static constexpr std::string_view known[] = {"add",    "list",   "show",     "test",
                                                "mute",   "unmute", "pause",    "resume",
@@ -765,11 +775,11 @@ std::optional<int> check_words(const alert_options& o) {
   if ((what == "list" || what == "receivers") && o.words.size() == 1) return std::nullopt;
   const std::string thing = what.ends_with("allow") ? "receiver" : "alert";
   if (o.words.size() != 2) {
-    return say_alert(
-        o.words.size() < 2
-            ? "specify the name of the " + thing + ": oklog alert " + what + " NAME"
-            : "unexpected argument \"" + excerpt(o.words[2]) + "\". To search for text, use -q",
-        exit_usage);
+    return say_alert(o.words.size() < 2
+                         ? "specify the name of the " + thing + ": oklog alert " + what + " NAME"
+                         : "unexpected argument \"" + excerpt(o.words[2]) + "\". " +
+                               advice_for_argument(what, o.words[2]),
+                     exit_usage);
   }
   if (document::valid_name(o.words[1])) return std::nullopt;
   return say_alert("invalid name. Use up to 64 letters, digits, \"_\", \".\" and \"-\"",

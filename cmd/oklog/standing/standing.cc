@@ -236,9 +236,9 @@ std::optional<int> check_actions(const standing_options& o) {
   if (what == "list" && o.words.size() == 1) return std::nullopt;
   const std::size_t wanted = what == "list" ? 1 : what == "add" ? 3 : 2;
   if (o.words.size() > wanted) {
-    return say_standing(
-        "unexpected argument \"" + excerpt(o.words[wanted]) + "\". To search for text, use -q",
-        exit_usage);
+    const char* const advice = what == "add" ? ". To search for text, use -search" : "";
+    return say_standing("unexpected argument \"" + excerpt(o.words[wanted]) + "\"" + advice,
+                        exit_usage);
   }
   if (o.words.size() < wanted) {
     return say_standing("usage: oklog output " + what + (what == "add" ? " NAME URL" : " NAME"),

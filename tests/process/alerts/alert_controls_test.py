@@ -64,6 +64,8 @@ class Muting(AlertCase):
                 return until()
             oklog.until(step, what)
         keep_firing(lambda: hook.calls, "the first alert", "old")
+        self.assertIn("use -for 1h", self.alert(node, "mute", "oom", "1h", code=2)[1])
+        self.assertIn("use -only", self.alert(node, "mute", "oom", "brief", code=2)[1])
         self.assertRegex(self.alert(node, "mute", "oom", "-for", "1h")[0], r"^oom: muted by 127.0.0.1 until .* UTC\n$")
         keep_firing(lambda: states(node, "oom").get("brief") == "firing", "a muted alert", "brief", "long")
         keep_firing(lambda: states(node, "oom").get("brief") == "resolved" and len(hook.calls) > 1, "both to end", "long")

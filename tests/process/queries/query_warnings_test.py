@@ -43,6 +43,13 @@ class QueryWarnings(oklog.Case):
                 stderr = self.stderr_of(*command, "-search", MISTAKE, code=correct.returncode)
                 self.assertEqual(stderr.count(f"Did you mean '{CORRECT}'?"), 1, stderr)
 
+    def test_a_script_is_told_that_its_query_can_never_match(self):
+        path = self.private_file("app.log", "slow\nfast\n")
+        for flags, warning in ((("-search", "slow", "-invert"), b"-invert without -q"),
+                               (("-q", "slow", "-not", "slow"), b"contradicts")):
+            done = oklog.run("query", *flags, "-files", path)
+            self.assertEqual((done.returncode, done.stderr.count(warning)), (1, 1), done.stderr)
+
     def test_a_mute_warns_about_a_value_that_ends_with_a_carriage_return(self):
         self.stderr_of("alert", "add", "net", "-q", "timeout", "-more-than", "0", "-by", "host")
         self.assertIn("ends with a line break", self.stderr_of("alert", "mute", "net", "-only", "web1\r", "-for", "1h"))

@@ -88,7 +88,8 @@ class Dropping(cluster.ClusterCase):
         plan = json.loads(self.do(n, "drop add health", *HEALTH, "-json", "-dry-run", "-anyway"))
         self.assertEqual({o["values"]["name"]: o["code"] for o in plan["objections"]},
                          {"rare": "drop_alert_may_need", "up": "drop_alert_needs", "copy": "drop_transfer_needs"})
-        self.assertIn("requires -anyway", self.do(n, "drop add health", *HEALTH, "-yes", code=1))
+        self.assertIn("requires -anyway:", self.do(n, "drop add health", *HEALTH, "-yes", code=1))
+        self.assertIn("requires -anyway (and -yes", self.do(n, "drop add health", *HEALTH, code=1))
         for answer, rules in ((b"n\n", 0), (b"y\n", 1)):
             ours, theirs = pty.openpty()
             self.addCleanup(os.close, ours)
