@@ -28,10 +28,12 @@ std::optional<wall_time> claimed_until(const source_coverage& s, const std::stri
 
 }  // namespace
 
-agent_claims::agent_claims(sim::world& world, fleet& nodes, const agents& writers, const plan& p,
-                           const ledger& book, std::function<void(std::string)> wrong)
+agent_claims::agent_claims(sim::world& world, fleet& nodes, disk_judge& disks,
+                           const agents& writers, const plan& p, const ledger& book,
+                           std::function<void(std::string)> wrong)
     : world_(world),
       nodes_(nodes),
+      disks_(disks),
       writers_(writers),
       plan_(p),
       book_(book),
@@ -46,7 +48,7 @@ std::int64_t agent_claims::clock_errors_ms() const {
 }
 
 std::string agent_claims::broken_by(std::size_t machine, const coverage& says,
-                                    const std::set<std::uint64_t>& found) const {
+                                    const std::set<std::uint64_t>& accounted_for) const {
   const std::string& host = writers_.name(machine);
   const auto until = claimed_until(*says.sources, host, writers_.size());
   if (!until) return "";
@@ -55,7 +57,7 @@ std::string agent_claims::broken_by(std::size_t machine, const coverage& says,
   for (const agents::written_line& w : writers_.written(machine)) {
     const bool claimed = w.ms + errors_ms < unix_ms(*until) && w.ms > since_ms;
     const sent_line& line = book_[w.line];
-    if (!claimed || found.contains(w.line) || line.released || line.given_up) continue;
+    if (!claimed || accounted_for.contains(w.line) || line.released || line.given_up) continue;
     if (book_.may_be_erased(line) || book_.may_be_dropped(w.line)) continue;
     // An ingester that reaches too few stores cannot tell that its clock is weeks ahead.
     const auto is_ahead = [&until](const sent_line::record& record) {
@@ -72,6 +74,9 @@ std::string agent_claims::broken_by(std::size_t machine, const coverage& says,
 
 env::awaitable<void> agent_claims::ask(std::size_t node) {
   const std::string target = "/store/query?summary=1&to=now&from=" + format(ulid_min);
+  // A result cannot include or report the queue of an ingester that started while it was cut off,
+  // because the other nodes do not know that it is running (rule K19).
+  std::set<std::uint64_t> accounted_for = disks_.unheard_lines();
   const reply r = co_await nodes_.ask(http::method::get, nodes_.url(node, target), claims_wait);
   const std::size_t last = r.body.rfind("{\"coverage\"");
   if (r.status != 200 || last == r.body.npos) co_return;
@@ -79,13 +84,12 @@ env::awaitable<void> agent_claims::ask(std::size_t node) {
   if (!said || !said->covered.sources || said->covered.may_lack_lines()) co_return;
   const auto lines = read_lines(std::string_view(r.body).substr(0, last));
   if (!lines) co_return;
-  std::set<std::uint64_t> found;
   for (const answer_line& l : *lines) {
-    if (const auto n = book_.identify(l.text)) found.insert(*n);
+    if (const auto n = book_.identify(l.text)) accounted_for.insert(*n);
   }
   for (std::size_t i = 0; i < writers_.size(); ++i) {
     if (claimed_until(*said->covered.sources, writers_.name(i), writers_.size())) ++made_;
-    const std::string broken = broken_by(i, said->covered, found);
+    const std::string broken = broken_by(i, said->covered, accounted_for);
     if (!broken.empty()) wrong_("n" + std::to_string(node) + ": " + broken);
   }
 }

@@ -8,14 +8,15 @@
 
 #include "oklog/query/coverage.h"
 #include "testing/history/agents.h"
+#include "testing/history/disk_judge.h"
 
 namespace oklog::history {
 
 class agent_claims {
  public:
   // All arguments must outlive this object.
-  agent_claims(sim::world& world, fleet& nodes, const agents& writers, const plan& p,
-               const ledger& book, std::function<void(std::string)> wrong);
+  agent_claims(sim::world& world, fleet& nodes, disk_judge& disks, const agents& writers,
+               const plan& p, const ledger& book, std::function<void(std::string)> wrong);
 
   // Runs queries until the task is cancelled.
   env::awaitable<void> ask_for_ever();
@@ -26,10 +27,11 @@ class agent_claims {
   env::awaitable<void> ask(std::size_t node);
   std::int64_t clock_errors_ms() const;
   std::string broken_by(std::size_t machine, const coverage& says,
-                        const std::set<std::uint64_t>& found) const;
+                        const std::set<std::uint64_t>& accounted_for) const;
 
   sim::world& world_;
   fleet& nodes_;
+  disk_judge& disks_;
   const agents& writers_;
   const plan& plan_;
   const ledger& book_;

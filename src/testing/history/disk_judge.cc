@@ -638,6 +638,25 @@ bool disk_judge::heard(std::size_t i) {
   return id.has_value();
 }
 
+// Unlike lines_in_queue(), this does not add the records to the ledger, as they may not be synced.
+std::set<std::uint64_t> disk_judge::unheard_lines() {
+  const auto is_replicated = [](const sent_line::record& r) { return r.committed.has_value(); };
+  std::set<std::uint64_t> lines;
+  for (std::size_t i = 0; i < nodes_.size(); ++i) {
+    if (!cluster::has_ingest(nodes_.role(i)) || heard(i)) continue;
+    const sim::disk& disk = nodes_.host(i).stored();
+    for (const std::string& path : queue(i)) {
+      const auto content = read_ingest_file(base_name(path), *disk.contents(path));
+      if (!content) continue;
+      for (const file_record& r : content->records) {
+        const auto line = book_.identify(r.text);
+        if (line && std::ranges::none_of(book_[*line].records, is_replicated)) lines.insert(*line);
+      }
+    }
+  }
+  return lines;
+}
+
 std::optional<disk_judge::flip_place> disk_judge::may_flip(std::size_t i, std::uint64_t which,
                                                            std::uint64_t amount) {
   if (nodes_.gone(i) || !cluster::has_store(nodes_.role(i))) return std::nullopt;

@@ -112,6 +112,8 @@ class disk_judge {
   // Whether all other stores know that this ingester is there: one that left in order, and handed
   // everything over, is missed by nobody until they hear that it is back.
   bool heard(std::size_t i);
+  // Returns the unreplicated lines in the queues of the ingesters for which heard() is false.
+  std::set<std::uint64_t> unheard_lines();
 
   // As it is on its disk; nullptr where there is none.
   const cluster::roster* roster_of(std::size_t i);

@@ -65,7 +65,6 @@ class history {
         world_(p.seed),
         nodes_(world_, p),
         agents_(world_, nodes_, p, book_),
-        claims_(world_, nodes_, agents_, p, book_, tell()),
         managers_(world_, nodes_, agents_, p, tell()),
         refusals_(world_),
         times_(nodes_, p),
@@ -74,6 +73,7 @@ class history {
         keeping_trouble_(world_, nodes_, objects_, operator_, p),
         erasures_(world_, nodes_, p, book_, objects_, times_, out_.erasing, tell()),
         disks_(world_, nodes_, p, book_, times_, objects_, erasures_, out_.keeping, tell()),
+        claims_(world_, nodes_, disks_, agents_, p, book_, tell()),
         load_(world_, nodes_, disks_, p, book_),
         late_(world_, nodes_, disks_, p, book_, out_.erasing),
         questions_(world_, nodes_, disks_, p, book_, times_, tell()),
@@ -217,7 +217,6 @@ class history {
   ledger book_;
   fleet nodes_;
   agents agents_;
-  agent_claims claims_;
   managers managers_;
   refusals refusals_;
   keep_times times_;
@@ -226,6 +225,7 @@ class history {
   keeping_trouble keeping_trouble_;
   erasure_judge erasures_;
   disk_judge disks_;
+  agent_claims claims_;
   load load_;
   late_lines late_;
   questions questions_;
