@@ -15,6 +15,13 @@ constexpr duration ask_each = std::chrono::seconds(5);
 constexpr duration graceful_close_wait = std::chrono::seconds(30);
 constexpr duration disk_wait = std::chrono::seconds(1);
 
+// Returns true if an ingester's clock is far ahead of this machine's clock. Either clock may be
+// wrong, so a line that has expired by the ingester's clock may still be stored elsewhere (K5).
+bool is_far_ahead(std::uint64_t ingester_ms, const env::clock& own) {
+  constexpr std::int64_t tolerance_ms = 5 * 60'000;
+  return static_cast<std::int64_t>(ingester_ms) > unix_ms(own.now()) + tolerance_ms;
+}
+
 }  // namespace
 
 session_lane::session_lane(agent_parts& parts, settings how,
@@ -224,8 +231,8 @@ env::awaitable<result<>> session_lane::send_block(session_ptr link, std::uint64_
     parts_.out.unanswered(number);
     co_return result<>{};
   }
-  const bool replaced = co_await redate_old_lines(block, **data);
-  if (replaced) co_return result<>{};
+  const bool withheld = co_await redate_old_lines(block, **data);
+  if (withheld) co_return result<>{};
   std::string out;
   const std::uint64_t n = write_block(out, link->talk, block, **data, block.again);
   link->unanswered.push_back({n, number, parts_.env.clock.boot()});
@@ -238,7 +245,8 @@ env::awaitable<result<>> session_lane::send_block(session_ptr link, std::uint64_
 
 // Gives new timestamps to lines that are too old to be stored in their topic. They either
 // expired in the spool or were read before the agent knew the retention period. An ingester would
-// accept such lines if any topic is kept that long, but the stores would drop them.
+// accept such lines if any topic is kept that long, but the stores would drop them. Returns true if
+// the block must not be sent now, because it is being replaced or has been postponed.
 env::awaitable<bool> session_lane::redate_old_lines(const spooled_block& block,
                                                     const std::string& data) {
   const old_datings old = parts_.sink.old_dates_in(block);
@@ -246,6 +254,16 @@ env::awaitable<bool> session_lane::redate_old_lines(const spooled_block& block,
   const auto count = [&] { return count_too_old(data, old); };
   const auto lines = co_await env::offload(parts_.env.loop, count);
   if (!lines || *lines == 0) co_return false;  // If the block is damaged, the ingester reports it.
+  if (block.again && is_far_ahead(parts_.sink.now_ms(), parts_.env.clock)) {
+    // Treat this as a refusal, and look for an ingester whose clock does not expire the lines.
+    const boot_time now = parts_.env.clock.boot();
+    const duration refused_for = parts_.out.refused_for(block.number, now);
+    if (!may_restamp(block, 0, refused_for)) {
+      if (current_) current_->busy_until = now + ask_each;
+      parts_.tasks.spawn(offer_later(block.number, std::max(refused_for, ask_each)));
+      co_return true;
+    }
+  }
   co_await parts_.sink.redate_block(block.number, parts_.sink.now_ms(), 0);
   co_return true;
 }
@@ -348,7 +366,9 @@ void session_lane::refused_for_dates(session_link& link, const spooled_block& bl
                                      const session::nak& no) {
   const boot_time now = parts_.env.clock.boot();
   const duration refused_for = parts_.out.refused_for(block.number, now);
-  const bool may_have_new_ones = may_restamp(block, no.since_ms, refused_for);
+  const std::uint64_t now_ms = no.time_ms != 0 ? no.time_ms : parts_.sink.now_ms();
+  const std::uint64_t trusted_since_ms = is_far_ahead(now_ms, parts_.env.clock) ? 0 : no.since_ms;
+  const bool may_have_new_ones = may_restamp(block, trusted_since_ms, refused_for);
   // Try another node if the block may already be stored elsewhere. Also do so if this node refuses
   // timestamps that were already corrected to match its clock, because that clock may be wrong.
   if (!may_have_new_ones || block.redated > 0) link.busy_until = now + ask_each;
@@ -358,7 +378,6 @@ void session_lane::refused_for_dates(session_link& link, const spooled_block& bl
   }
   // Do not update the clock for a resent block, because the time in its refusal may be outdated.
   if (no.time_ms != 0 && !block.again) parts_.sink.set_clock(no.time_ms, no.since_ms);
-  const std::uint64_t now_ms = no.time_ms != 0 ? no.time_ms : parts_.sink.now_ms();
   parts_.tasks.spawn(parts_.sink.redate_block(block.number, now_ms, no.since_ms));
 }
 

@@ -449,6 +449,44 @@ TEST_CASE(
 
 TEST_CASE_METHOD(
     with_one_ingester,
+    "K5: if a resent block has expired only by one ingester's clock, the agent tries other "
+    "ingesters for five minutes before it changes the timestamps",
+    "[node]") {
+  constexpr std::uint64_t week_ms = 7 * 24 * 3'600'000;
+  // If the ingester reports its retention period, the agent finds the expired lines by itself.
+  const bool reports_retention = GENERATE(false, true);
+  const bool has_alternative = GENERATE(false, true);
+  CAPTURE(reports_retention, has_alternative);
+  one.answer = [](std::uint64_t, const batch&, bool) { return std::string(); };
+  a.config.spool = "/state";
+  a.lines = 2;
+  a.tail();
+  REQUIRE(world.run_until([&] { return !one.blocks.empty(); }, 1min));
+  const ulid id = one.blocks.front().min();
+  a.die(false);
+
+  fake_ingester two(world, "two");
+  if (has_alternative) one.welcome.ingesters = {{two.welcome.node, two.host.ip() + ":7652"}};
+  if (reports_retention) one.welcome.kept.emplace().others_ms = week_ms;
+  one.host.step_wall_clock(365 * 24h);
+  one.answer = [&](std::uint64_t n, const batch& records, bool) {
+    if (records.min() != id) return "ACK " + std::to_string(n) + "\n";
+    const std::uint64_t now = one.welcome.time_ms;
+    return "NAK " + std::to_string(n) + " 410 since=" + std::to_string(now - week_ms) +
+           " time=" + std::to_string(now) + " too old\n";
+  };
+  a.tail();
+  world.run_for(4min);
+  CHECK(one.blocks.back().min() == id);
+  world.run_for(2min);
+  CHECK((one.blocks.back().min() == id) == has_alternative);
+  REQUIRE(two.blocks.size() == (has_alternative ? 1 : 0));
+  if (has_alternative) CHECK(two.blocks.front().min() == id);
+  a.end();
+}
+
+TEST_CASE_METHOD(
+    with_one_ingester,
     "K5: the agent retries with backoff if an ingester rejects even current timestamps as too old",
     "[node]") {
   const auto takes_all = one.answer;
