@@ -179,7 +179,11 @@ env::awaitable<void> roster_keeper::run() {
 
 void roster_keeper::look_at_clock() {
   if (clocks_.heard_any()) clocks_heard_ = env_.clock.boot();
-  for (const auto& [id, since] : absent_) clocks_.forget(id);
+  // A store that was removed right after it went down may never have been in `absent_`.
+  for (const ulid& id : clocks_.known()) {
+    const cluster::member* m = members_.find(id);
+    if (m == nullptr || !in_service(*m) || !has_store(m->data.role)) clocks_.forget(id);
+  }
   clocks_.look(env_.clock.now(), env_.clock.boot());
   clock_report_.say(clocks_.median());
 }
