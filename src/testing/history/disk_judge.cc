@@ -753,7 +753,14 @@ std::set<std::uint64_t> disk_judge::lose_lines(std::size_t ingester, std::size_t
   std::set<std::uint64_t> lost;
   // Those were not on this disk: to give up the loss of that one is enough.
   std::set<std::uint64_t>& before = lost_with_[ingester];
-  const std::set<std::uint64_t> queued = lines_in_queue(ingester);
+  std::set<std::uint64_t> queued = lines_in_queue(ingester);
+  // The lines of a damaged file are unreadable, but accepting the loss of its disk covers them too.
+  for (const std::string& path : nodes_.host(ingester).stored().files()) {
+    if (!path.starts_with(ingest_dir + "/")) continue;
+    for (const auto& [segment, lines] : rotten_) {
+      if (base_name(path).starts_with(segment)) queued.insert(lines.begin(), lines.end());
+    }
+  }
   for (std::uint64_t n = 0; n < book_.size(); ++n) {
     const sent_line& l = book_[n];
     const bool told = l.ingester == ingester && l.kept != promise::none;
