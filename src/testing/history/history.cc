@@ -399,6 +399,7 @@ void history::let_the_hour_end() {
     const bool jumped = trouble_.happened().contains(fault::jump);
     const duration step = std::min(left + 1s, jumped ? step_max - 10min : step_max);
     for (std::size_t i = 0; i < nodes_.size(); ++i) nodes_.host(i).step_wall_clock(step);
+    if (status_oracle_) status_oracle_->note_clock_step(step);
     if (left - step < 10s) return;
     run_until([] { return false; }, between_steps);
   }

@@ -246,6 +246,10 @@ void status_oracle::heal() {
   state_->admin.heal();
 }
 
+void status_oracle::note_clock_step(duration step) {
+  state_->reader.note_clock_step(step);
+}
+
 void status_oracle::begin_accepting_losses() {
   state_->accepts_losses = true;
   state_->admin.allow_bucket_commands();

@@ -19,6 +19,8 @@ class status_oracle {
   env::awaitable<void> run();
   // Call this when the last fault has ended.
   void heal();
+  // Call this whenever the history sets all wall clocks forward.
+  void note_clock_step(duration step);
   // Call this before an operator may accept losses in the bucket.
   void begin_accepting_losses();
   // Waits for the status to be OK on every node. Call this once the repairs have finished.

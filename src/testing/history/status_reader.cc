@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "oklog/store/retention.h"
 #include "testing/history/bucket_judge.h"
 #include "testing/history/quiet.h"
 
@@ -10,6 +11,7 @@ namespace {
 
 constexpr duration member_list_timeout = std::chrono::seconds(10);
 constexpr duration clock_difference_reported = std::chrono::seconds(59);
+constexpr duration retention_pass_interval = std::chrono::seconds(61);
 constexpr std::uint64_t operator_reply_bytes_max = std::uint64_t{16} << 20;
 
 env::awaitable<result<reply>> send_as_operator(env::environment env, http::client_request request) {
@@ -79,6 +81,16 @@ env::awaitable<std::optional<status_reading>> status_reader::read(std::size_t no
   co_return reading;
 }
 
+// A store compares its clocks once per retention pass, so all steps between two passes add up.
+void status_reader::note_clock_step(duration step) {
+  const duration now = parts_.world.elapsed();
+  clock_steps_.erase(clock_steps_.begin(), clock_steps_.lower_bound(now - retention_pass_interval));
+  clock_steps_.emplace(now, step);
+  duration total{};
+  for (const auto& [time, size] : clock_steps_) total += size;
+  steps_made_jump_ |= total > clock_jump_max;
+}
+
 // Skewed clocks are never corrected, and neither is a jump that lasts until the faults end.
 bool status_reader::do_clocks_differ() const {
   std::vector<wall_time> times;
@@ -105,7 +117,7 @@ bool status_reader::is_caused_by_setup(const api::status_problem& problem) const
   if (code.starts_with("keep_deletes_objects")) {
     return settings.has(fault::rules) || (settings.changes_rules && value_of("topic") == "unused");
   }
-  if (code == "clock_jumped") return settings.has(fault::clock_ahead);
+  if (code == "clock_jumped") return settings.has(fault::clock_ahead) || steps_made_jump_;
   const bool is_about_clock = code == "clock_ahead" || code == "clock_behind" ||
                               (code == "not_ready" && problem.text.find("clock") != code.npos);
   return is_about_clock && do_clocks_differ();

@@ -1,6 +1,7 @@
 // Runs the equivalent of `oklog status -store NODE` on a machine that no fault cuts off.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -30,6 +31,8 @@ class status_reader {
   env::awaitable<std::optional<status_reading>> read(std::size_t node);
   // Sends another request from the operator's machine. The status is 0 if there is no response.
   env::awaitable<reply> send(http::method method, std::string url, duration limit);
+  // Records that the history has set all wall clocks forward by `step`.
+  void note_clock_step(duration step);
 
  private:
   env::awaitable<void> fetch_status(std::string address, api::node_report& report);
@@ -38,6 +41,8 @@ class status_reader {
 
   participants parts_;
   sim::host& machine_;
+  std::multimap<duration, duration> clock_steps_;  // The keys are the times of the steps.
+  bool steps_made_jump_ = false;
 };
 
 }  // namespace oklog::history
