@@ -367,8 +367,9 @@ void session_lane::refused_for_dates(session_link& link, const spooled_block& bl
   const boot_time now = parts_.env.clock.boot();
   const duration refused_for = parts_.out.refused_for(block.number, now);
   const std::uint64_t now_ms = no.time_ms != 0 ? no.time_ms : parts_.sink.now_ms();
-  const std::uint64_t trusted_since_ms = is_far_ahead(now_ms, parts_.env.clock) ? 0 : no.since_ms;
-  const bool may_have_new_ones = may_restamp(block, trusted_since_ms, refused_for);
+  // The cutoff can still be far ahead just after the ingester's clock has been corrected.
+  const bool is_suspect = is_far_ahead(std::max(now_ms, no.since_ms), parts_.env.clock);
+  const bool may_have_new_ones = may_restamp(block, is_suspect ? 0 : no.since_ms, refused_for);
   // Try another node if the block may already be stored elsewhere. Also do so if this node refuses
   // timestamps that were already corrected to match its clock, because that clock may be wrong.
   if (!may_have_new_ones || block.redated > 0) link.busy_until = now + ask_each;

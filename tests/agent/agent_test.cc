@@ -456,7 +456,9 @@ TEST_CASE_METHOD(
   // If the ingester reports its retention period, the agent finds the expired lines by itself.
   const bool reports_retention = GENERATE(false, true);
   const bool has_alternative = GENERATE(false, true);
-  CAPTURE(reports_retention, has_alternative);
+  // An ingester whose clock has just been corrected may still report its earlier cutoff.
+  const bool is_corrected = GENERATE(false, true);
+  CAPTURE(reports_retention, has_alternative, is_corrected);
   one.answer = [](std::uint64_t, const batch&, bool) { return std::string(); };
   a.config.spool = "/state";
   a.lines = 2;
@@ -468,11 +470,12 @@ TEST_CASE_METHOD(
   fake_ingester two(world, "two");
   if (has_alternative) one.welcome.ingesters = {{two.welcome.node, two.host.ip() + ":7652"}};
   if (reports_retention) one.welcome.kept.emplace().others_ms = week_ms;
-  one.host.step_wall_clock(365 * 24h);
+  if (!is_corrected) one.host.step_wall_clock(365 * 24h);
   one.answer = [&](std::uint64_t n, const batch& records, bool) {
     if (records.min() != id) return "ACK " + std::to_string(n) + "\n";
     const std::uint64_t now = one.welcome.time_ms;
-    return "NAK " + std::to_string(n) + " 410 since=" + std::to_string(now - week_ms) +
+    const std::uint64_t since = is_corrected ? now + 51 * week_ms : now - week_ms;
+    return "NAK " + std::to_string(n) + " 410 since=" + std::to_string(since) +
            " time=" + std::to_string(now) + " too old\n";
   };
   a.tail();

@@ -130,6 +130,32 @@ TEST_CASE(
   CHECK(p.hears("NAK 3 410 since="));
 }
 
+TEST_CASE("K5: unexpired lines are accepted just after the node's clock has been set back",
+          "[node]") {
+  const bool is_resent = GENERATE(false, true);
+  const std::chrono::hours step = GENERATE(100h, 365 * 24h);
+  CAPTURE(is_resent, step.count());
+  constexpr std::uint64_t hour = 3'600'000;
+  one_node n;
+  n.host.step_wall_clock(step);
+  REQUIRE(n.start());
+  n.world.run_for(10'300ms);  // Stop between two computations of the cutoff.
+  n.host.step_wall_clock(-step);
+  const std::uint64_t ms = wall_ms(n) - 100 * hour;
+  session_peer p(n.world, n.client.env(), n.durable());
+  REQUIRE(greeted(p));
+  const std::size_t cutoff_at = p.heard().find("since=");
+  REQUIRE(cutoff_at != std::string::npos);
+  CHECK(std::stoull(p.heard().substr(cutoff_at + 6)) < ms);
+  REQUIRE(p.say(announced(7) + as_block(numbered_lines(ms, 7, 1, 2), is_resent)));
+  CHECK(p.hears("ACK 1\n"));
+  CHECK(p.heard().find("NAK") == std::string::npos);
+  // Expired lines are still refused, once the cutoff has been recomputed.
+  REQUIRE(p.say(as_block(numbered_lines(ms - 100 * hour, 7, 3, 2), is_resent)));
+  n.world.run_for(30s);
+  CHECK(p.hears("NAK 2 410 since="));
+}
+
 TEST_CASE(
     "K27: records that are an hour old are acknowledged only after the stores have been notified "
     "to expect them",

@@ -15,6 +15,8 @@ constexpr std::uint64_t window_bytes = 8ULL * 1024 * 1024;
 constexpr std::uint64_t replicated_window_bytes = 64ULL * 1024 * 1024;
 constexpr std::uint64_t ahead_max_ms = 5ULL * 60 * 1000;
 constexpr std::uint64_t kept_for_sure_ms = 60ULL * 60 * 1000;
+// The retention cutoff is outdated if the clock has been set back by more than this.
+constexpr std::uint64_t cutoff_step_max_ms = 60'000;
 // An unhealthy node adds this to the session count that it reports. Agents prefer nodes with fewer
 // sessions, so they move to other nodes and do not return while this node is unhealthy.
 constexpr std::uint64_t unwelcome_sessions = 1'000'000;
@@ -67,11 +69,17 @@ dates dates_now(const ingester& in, bool again) {
   const auto since = in.members().since_ms();
   const std::uint64_t latest = now + ahead_max_ms;
   if (!since) return {{now - std::min(now, kept_for_sure_ms), latest}, false};
+  // The cutoff is only recomputed periodically. If the clock has been set back since then, the
+  // cutoff is too recent, so estimate it instead.
+  if (const std::uint64_t computed = in.members().since_computed_ms();
+      computed > now + cutoff_step_max_ms) {
+    return {{*since - std::min(*since, computed - now), latest}, false};
+  }
   return {{again ? in.members().copies_since_ms() : *since, latest}, true};
 }
 
 std::function<std::uint64_t(std::string_view topic)> topic_cutoffs(const ingester& in) {
-  const std::uint64_t now = in.members().since_computed_ms();
+  const std::uint64_t now = std::min(in.members().since_computed_ms(), clock_ms(in));
   return [now, retention = in.updates().retention()](std::string_view topic) {
     const session::kept_times& periods = retention->periods;
     const auto rule = periods.topics.find(topic);
@@ -108,7 +116,7 @@ session::welcome welcome_now(const ingester& in, const session::greeting& g, con
   w.window = window_of(g.ack == session::promise::of_the_port ? port : g.ack);
   w.max_line = lines.line_bytes_max;
   w.time_ms = clock_ms(in);
-  w.since_ms = in.members().since_ms().value_or(0);
+  w.since_ms = in.members().since_ms() ? dates_now(in, false).range.since_ms : 0;
   w.node = in.member();
   if (const ulid cluster = in.members().id_for_agents(); cluster != ulid{}) {
     w.cluster = format(cluster);
