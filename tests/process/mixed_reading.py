@@ -40,6 +40,30 @@ class Mixed(cluster.ClusterCase):
             self.assertEqual(newer.lines(*asked, "-c").strip(), count)
             self.assertEqual(newer.lines(*asked, "-top", "database").split(), [b"orders", count])
 
+    def test_versions_are_sorted_by_their_parts_once_all_nodes_support_it_and_omitted_lines_are_reported_until_then(self):
+        if not released.knows(OLDER, "query", "-sort"):
+            self.skipTest("that version cannot sort")
+        newer = self.member("newer").start()
+        older = self.member("older", peer=newer)
+        older.binary = OLDER
+        self.see([newer, older.start()], "alive", "alive")
+        newer.forward(b"version=1.9\nversion=2.14.0\n")
+        older.forward(b"version=1.10\nversion=2.9.1\nversion=3\n")
+        oklog.until(lambda: all(n.query("-c").stdout == b"5\n" for n in (older, newer)), "the lines")
+        self.formed([older, newer])
+        flags, in_order = ("-sort", "version:asc", "-fields", "version"), [b"1.9", b"1.10", b"2.9.1", b"2.14.0", b"3"]
+        for node in (older, newer):
+            done = node.query(*flags)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            if done.stdout.split() != in_order:
+                self.assertEqual(done.stdout.split(), [b"1.10", b"1.9", b"3"])
+                self.assertIn(b"left out 2 of 5 matching lines", done.stderr)
+        older.stop()
+        older.binary = oklog.BIN
+        self.formed([newer, older.start()])
+        for node in (older, newer):
+            oklog.until(lambda: node.query(*flags).stdout.split() == in_order, "the versions to be sorted by their parts")
+
     def test_k76_service_has_one_meaning_in_each_result_of_a_mixed_cluster(self):
         older = self.member("older", "-ingest.segment-flush-age", "1h")
         older.binary = OLDER
