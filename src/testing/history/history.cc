@@ -85,7 +85,7 @@ class history {
         admin_(world_, nodes_, objects_, questions_, erasures_, remains_, p, out_.erasing, tell()),
         quiet_(world_, nodes_, disks_, objects_, questions_, admin_, p),
         status_(world_, nodes_, disks_, objects_, tell()),
-        transfers_(world_, nodes_, p, book_, erasures_, tell()),
+        transfers_(world_, nodes_, p, book_, erasures_, trouble_, tell()),
         drops_(world_, nodes_, p, book_),
         senders_(world_.loop()),
         people_(world_.loop()),

@@ -1,11 +1,16 @@
 #include "testing/history/transfers.h"
 
+#include <algorithm>
+
 #include "oklog/base/json.h"
 #include "oklog/base/text.h"
 #include "oklog/env/task_group.h"
+#include "oklog/loss/entry.h"
 #include "testing/history/answers.h"
+#include "testing/history/disk_judge.h"
 #include "testing/history/erasure_judge.h"
 #include "testing/history/load.h"
+#include "testing/history/trouble.h"
 
 namespace oklog::history {
 namespace {
@@ -22,12 +27,14 @@ constexpr const char* all_records =
 }  // namespace
 
 transfers::transfers(sim::world& world, fleet& nodes, const plan& p, ledger& book,
-                     const erasure_judge& erasures, std::function<void(std::string)> wrong)
+                     const erasure_judge& erasures, const trouble& faults,
+                     std::function<void(std::string)> wrong)
     : world_(world),
       nodes_(nodes),
       plan_(p),
       book_(book),
       erasures_(erasures),
+      faults_(faults),
       wrong_(std::move(wrong)),
       random_(p.seed ^ 0x686f6f6b),
       metrics_(registry_) {
@@ -159,11 +166,29 @@ void transfers::begin_again() {
   if (!queries_.empty()) why_not_ = "nobody has looked yet";
 }
 
+// An output cannot know whether a lost disk had its position, so it reports the earlier period
+// instead of sending it again. The report is remembered, because its own disk may be lost later.
+void transfers::note_lost_positions() {
+  if (faults_.lost_members().empty()) return;
+  for (std::size_t i = 0; i < nodes_.size(); ++i) {
+    const auto text = nodes_.host(i).stored().contents(store_dir + "/losses.json");
+    const json saved = parse_json(text.value_or(""));
+    for (const json& item : list_in(saved, "losses")) {
+      loss::entry entry;
+      if (!loss::read_entry(item, entry) || entry.code != "output_position_lost") continue;
+      for (const auto& q : queries_) {
+        if (q->name == entry.subject) q->missed_before = std::max(q->missed_before, entry.to);
+      }
+    }
+  }
+}
+
 env::awaitable<void> transfers::look_for_ever(duration every) {
   while (!queries_.empty()) {
     co_await world_.loop().sleep(every);
     const bool stopped = co_await env::is_cancelled();
     if (stopped) co_return;
+    note_lost_positions();
     if (!healed_ || why_not_.empty()) continue;
     const std::uint64_t look_number = looks_;
     std::string found = co_await look();
@@ -185,6 +210,7 @@ env::awaitable<std::string> transfers::look() {
     if (!book_.identify(l.text)) continue;  // Skip audit records.
     for (const auto& q : queries_) {
       if (l.text.find(q->word) == l.text.npos || q->taken.contains(l.id)) continue;
+      if (from_unix_ms(static_cast<std::int64_t>(l.id.ms())) < q->missed_before) continue;
       co_return q->name + " has not given " + format(l.id) + " \"" +
           std::string(l.text.substr(0, 40)) + "\"";
     }

@@ -1,6 +1,7 @@
 // Creates a simulation's managed outputs and runs the external webhook that they deliver to. The
 // webhook sometimes rejects requests, responds slowly, or accepts a request without responding. In
-// the end it must have every record that the cluster has, and never two versions of one record.
+// the end it must have every record that the cluster has, and never two versions of one record. The
+// only exception is a period that an output has reported as missed after a disk was lost (rule A5).
 #pragma once
 
 #include <functional>
@@ -18,6 +19,7 @@
 namespace oklog::history {
 
 class erasure_judge;
+class trouble;
 
 struct giving_figures {
   std::uint64_t given = 0;  // The number of records that all outputs have delivered.
@@ -28,7 +30,8 @@ struct giving_figures {
 class transfers {
  public:
   transfers(sim::world& world, fleet& nodes, const plan& p, ledger& book,
-            const erasure_judge& erasures, std::function<void(std::string)> wrong);
+            const erasure_judge& erasures, const trouble& faults,
+            std::function<void(std::string)> wrong);
 
   // All three functions run until their task is cancelled.
   env::awaitable<void> serve();
@@ -48,8 +51,9 @@ class transfers {
     std::string name;
     std::string word;  // If empty, the output matches every line.
     std::set<ulid> taken;
-    std::set<ulid> unsaid;  // Records that were accepted, but whose response was lost.
-    std::string sender;     // The node that made the most recent delivery.
+    std::set<ulid> unsaid;    // Records that were accepted, but whose response was lost.
+    std::string sender;       // The node that made the most recent delivery.
+    wall_time missed_before;  // The end of the period that was reported as `output_position_lost`.
   };
 
   env::awaitable<result<>> take(standing_query& q, const http::request& r, http::responder& out);
@@ -58,6 +62,7 @@ class transfers {
   result<> note(standing_query& q, std::string_view body, bool answered);
   result<> note_record(standing_query& q, const ulid& id, std::string_view text, bool answered);
   result<> check_not_erased(const standing_query& q, const ulid& id, std::string_view text) const;
+  void note_lost_positions();
   env::awaitable<std::string> look();
   std::optional<std::size_t> some_node();
 
@@ -66,6 +71,7 @@ class transfers {
   const plan& plan_;
   ledger& book_;
   const erasure_judge& erasures_;
+  const trouble& faults_;
   std::function<void(std::string)> wrong_;
   prng random_;
   sim::host* host_ = nullptr;  // Null if the simulation has no managed outputs.
