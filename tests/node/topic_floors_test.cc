@@ -257,6 +257,21 @@ TEST_CASE("B4, K13: a draining store keeps data that is neither in the bucket no
   CHECK(c.holds(0, 200));
 }
 
+TEST_CASE("K13: a surplus replica is deleted if the home stores keep theirs despite their cutoffs",
+          "[node]") {
+  keeping_stores c(3);
+  c.put({0, 1, 2}, 200, {"audit"});
+  // A store that has lost its roster derives one cutoff for all topics from its trash.
+  for (std::size_t i = 0; i < c.size(); ++i) c.log(i).remember_removed(c.present - 199);
+  c.rule({{"audit", {30 * a_day, {}}}});
+  c.look_after_all();
+  for (std::size_t i = 0; i < c.size(); ++i) c.release_at(i);
+  c.world.run_for(10min);
+  std::size_t replicas = 0;
+  for (std::size_t i = 0; i < c.size(); ++i) replicas += c.holds(i, 200) ? 1 : 0;
+  CHECK(replicas == 2);
+}
+
 TEST_CASE("K13: a drain finishes even if a topic's partition has expired on the other stores",
           "[node]") {
   keeping_stores c(3);

@@ -15,6 +15,13 @@ namespace {
 constexpr duration refused_pause_max = std::chrono::hours(1);
 constexpr std::size_t held_max = 10'000;  // partitions that wait for their two minutes
 
+// Returns true if the store goes on keeping and repairing its replica. This can be so even before
+// its retention cutoffs, if a retention period was raised or the cutoffs were rebuilt from the
+// trash after the roster was lost (rule K12).
+bool keeps_and_repairs(const store_log& log, const catalogue_partition& p) {
+  return !log.floors().passed(p.where.window, p.topics) && log.has_room_for(p.where, p.topics, 0);
+}
+
 }  // namespace
 
 copy_remover::copy_remover(env::environment env, const store_options& options, store_log& log,
@@ -276,8 +283,9 @@ bool copy_remover::may_confirm(const partition& where) const {
 
 api::holding copy_remover::has_digest(const partition& where, const set_digest& digest,
                                       const set_digest& labels) const {
-  if (!stores_.draining() && where.window < log_.promised().lowest()) return api::holding::expired;
   const auto own = log_.describe(where);
+  const bool before_cutoffs = !stores_.draining() && where.window < log_.promised().lowest();
+  if (before_cutoffs && !(own && keeps_and_repairs(log_, *own))) return api::holding::expired;
   if (!may_confirm(where) || !own || own->damaged) return api::holding::no;
   // Records that it counts twice only raise its number: with fewer it lacks some.
   if (own->digest.count < digest.count) return api::holding::no;
