@@ -350,12 +350,18 @@ namespace {
 // The stream is closed if the output blocks for longer, because nodes do not buffer lines for it.
 constexpr duration stream_patience = std::chrono::seconds(5);
 constexpr duration late_look_every = std::chrono::seconds(10);
-// Rereading past hours may take up at most one part in `look_share` of the elapsed time.
-constexpr int look_share = 5;
+constexpr int reread_pause_factor = 4;
+constexpr duration reread_pause_max = std::chrono::minutes(2);
 constexpr duration gap_wait_min = std::chrono::seconds(20);
 constexpr duration gap_wait_max = std::chrono::minutes(10);
 // A new stream overlaps the previous one by this much.
 constexpr std::uint64_t heard_ms = 60'000;
+
+// Returns the pause that throttles rereading. It is limited, because a read may have spent hours
+// waiting for the destination or for a suspended machine, and late lines wait until the pause ends.
+duration pause_after_reread(duration elapsed) {
+  return std::min(reread_pause_factor * elapsed, reread_pause_max);
+}
 
 }  // namespace
 
@@ -433,7 +439,7 @@ env::awaitable<result<>> matches::look_at_changes() {
     const boot_time begun = env_.clock.boot();
     CO_TRY_LET(const match_reader::found found, co_await late_.read(p.from_ms, p.to_ms));
     settle(p, found);
-    co_await env_.loop.sleep((look_share - 1) * (env_.clock.boot() - begun));
+    co_await env_.loop.sleep(pause_after_reread(env_.clock.boot() - begun));
   }
   co_return result<>{};
 }
@@ -456,7 +462,7 @@ env::awaitable<result<>> matches::fill_gap() {
   const boot_time now = env_.clock.boot();
   const bool again = now < gap_not_before_ + 2 * gap_wait_;
   gap_wait_ = again ? std::min(2 * gap_wait_, gap_wait_max) : gap_wait_min;
-  gap_not_before_ = now + std::max(gap_wait_, (look_share - 1) * (now - begun));
+  gap_not_before_ = now + std::max(gap_wait_, pause_after_reread(now - begun));
   if (!found) co_return found.error();
   co_return result<>{};
 }

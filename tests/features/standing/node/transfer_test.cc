@@ -118,13 +118,14 @@ std::string numbered_from(int first, int count) {
 }
 
 // Pushes lines whose timestamps are `ago` in the past.
-void push_dated(one_node& n, duration ago, int first, int count) {
+void push_dated(one_node& n, duration ago, int first, int count, const std::string& padding = "") {
   http::client_request r;
   r.method = http::method::post;
   r.url = "/ingest/lines";
   const std::int64_t at = unix_ms(n.host.env().clock.now() - ago);
   for (int i = first; i < first + count; ++i) {
-    r.body += R"({"ts":)" + std::to_string(at + i) + R"(,"n":"old )" + std::to_string(i) + "\"}\n";
+    r.body += R"({"ts":)" + std::to_string(at + i) + R"(,"n":"old )" + std::to_string(i);
+    r.body += padding + "\"}\n";
   }
   const auto answer = n.world.run(n.asking(std::move(r)));
   REQUIRE(answer.status == 200);
@@ -263,6 +264,26 @@ TEST_CASE("transfer: a destination that is down for hours receives every line la
   CHECK(t.other->lines.size() == static_cast<std::size_t>(sent));
   CHECK(repeated(*t.other) == 0);
   CHECK(t.loop().behind() < 2s);
+  t.stop();
+}
+
+TEST_CASE("A5: an output keeps looking for late lines after an outage has blocked it", "[node]") {
+  one_node n(5);
+  REQUIRE(n.start());
+  running_transfer t(n.world, n.client, n.api(), 24h);
+  t.start();
+  n.world.run_for(5s);
+  // These lines overfill the output's queue, so reading them takes as long as the outage.
+  t.other->closed = true;
+  for (int i = 0; i < 24; ++i) push_dated(n, 5h, i * 100, 100, std::string(20'000, '.'));
+  n.world.run_for(20min);
+  t.other->closed = false;
+  n.world.run_for(1min);
+  REQUIRE(t.other->lines.size() == 2400);
+  push_dated(n, 10h, 2400, 10);
+  n.world.run_for(3min);
+  CHECK(t.other->lines.size() == 2410);
+  CHECK(repeated(*t.other) == 0);
   t.stop();
 }
 
