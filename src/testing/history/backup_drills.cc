@@ -90,6 +90,9 @@ env::awaitable<std::string> backup_drills::update(std::size_t store) {
   for (std::size_t i = 0; i < parts_.nodes.size(); ++i) {
     promise.replicas[i] = replicas_.generation(i);
   }
+  for (std::uint64_t n = 0; n < parts_.book.size(); ++n) {
+    if (parts_.book[n].given_up) promise.given_up.insert(n);
+  }
   backup::backup_run run{env, std::move(*directory), {env, parts_.nodes.url(store, "")}};
   const backup::update_options options;
   const result<> done = co_await backup::update_backup(run, options);
@@ -229,7 +232,14 @@ result<> backup_drills::check_lines(const std::string& body) {
   const question everything;
   TRY_LET(const std::vector<answer_line> lines, read_lines(body));
   TRY(check_sound(everything, lines, book));
-  TRY(check_complete(everything, promise_->lines, promise_->complete_to, lines, book));
+  // The ledger has no time of acknowledgement for an agent's line, so the line may be newer than
+  // the backup. The backup must report its loss only if that loss was accepted before the run.
+  ledger expected = book;
+  for (std::uint64_t n = 0; n < book.size(); ++n) {
+    const bool was_given_up_later = book[n].given_up && !promise_->given_up.contains(n);
+    if (was_given_up_later && book[n].kept == promise::none) expected.drop_unseen(n);
+  }
+  TRY(check_complete(everything, promise_->lines, promise_->complete_to, lines, expected));
   if (promise_->was_complete) {
     TRY(check_hidden(promise_->lines, promise_->begun, lines, book));
   }

@@ -36,6 +36,7 @@ class backup_drills {
     answer_claim lines;
     bool was_complete = false;
     std::map<std::size_t, unsigned> replicas;  // The generations of the replicas that it read.
+    std::set<std::uint64_t> given_up;          // The lines whose loss was accepted before the run.
   };
 
   env::awaitable<void> drill(fault_event event);
