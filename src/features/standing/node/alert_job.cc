@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "features/standing/alert_zone.h"
 #include "features/standing/node/alert_feed.h"
@@ -29,6 +30,18 @@ constexpr std::size_t loose_pieces_min = std::size_t{256} * 1024;
 constexpr duration final_send_timeout = std::chrono::seconds(4);
 // A new rule waits at most this long for the notifications of the rule that it replaced.
 constexpr duration replacement_head_start = std::chrono::seconds(5);
+// Saved progress that is further ahead than this comes from a clock that was wrong.
+constexpr duration progress_ahead_max = std::chrono::minutes(5);
+
+// Progress from a clock that was ahead does not show which lines the rule has read. It would hide
+// every interruption until that time, so the earlier progress or the rule's start applies instead.
+void discard_future_progress(standing::saved_progress& progress, wall_time now) {
+  const std::int64_t latest = unix_ms(now + progress_ahead_max);
+  if (progress.complete_ms > latest) progress.complete_ms = progress.started_ms;
+  if (progress.listed_after_ms > latest) progress.listed_after_ms = 0;
+  std::erase_if(progress.matches,
+                [latest](const ulid& id) { return std::cmp_greater(id.ms(), latest); });
+}
 
 struct alert_gauges {
   gauge firing;
@@ -297,9 +310,11 @@ env::awaitable<bool> alert_job::load_state() {
 }
 
 void alert_job::merge_state(const std::vector<std::string>& pieces) {
+  // If the clock has just been set back, rule_progress::start() converts the saved time.
+  const duration set_back = feed_ ? duration() : std::max(-step_before_, duration());
   standing::alert_state all;
   for (const std::string& piece : pieces) {
-    const auto some = standing::alert_state::decode(piece);
+    auto some = standing::alert_state::decode(piece);
     if (!some) {
       env_.log.error(
           "part of an alert's saved state cannot be read: notifications may be sent again",
@@ -309,6 +324,7 @@ void alert_job::merge_state(const std::vector<std::string>& pieces) {
     evaluator_.load_state(*some);
     late_.load(some->late);
     announced_.load(some->announced);
+    discard_future_progress(some->progress, env_.clock.now() + set_back);
     all.progress.merge(some->progress);
     all.missed.merge(some->missed);
   }

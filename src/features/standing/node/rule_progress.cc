@@ -67,7 +67,10 @@ void rule_progress::start(std::int64_t restored_ms, range last_pause, duration c
   const bool only_clock_moved =
       clock_step != duration::zero() && stopped_for < in_milliseconds(clock_step_restart_max);
   if (progress_.started_ms == 0) progress_.started_ms = progress_.complete_ms = at;
-  if (only_clock_moved) progress_.complete_ms = at - std::max<std::int64_t>(stopped_for, 0);
+  // Setting the clock back must not shorten an interruption that is in progress.
+  if (only_clock_moved || clock_step < duration::zero()) {
+    progress_.complete_ms = at - std::max<std::int64_t>(stopped_for, 0);
+  }
   // A rule can be paused during an interruption, which it then has had no chance to check.
   const range skipped{std::max({progress_.complete_ms - in_milliseconds(rule_.delay),
                                 progress_.started_ms, restored_ms}),

@@ -150,6 +150,41 @@ TEST_CASE("A1: an interruption that ends with a pause is reported after the paus
   CHECK(status.missed->to < paused);
 }
 
+TEST_CASE("A1: progress that was saved while the clock was ahead hides no interruption", "[node]") {
+  alerting_cluster c;
+  c.put("/documents/alert/oom", {{"question", "topic=web"}, {"over", "30s"}, {"fewer_than", 1}});
+  c.host(0).step_wall_clock(3h);
+  c.world.run_for(1min);
+  REQUIRE_FALSE(c.rule_status().missed);
+  c.kill(0);
+  c.host(0).step_wall_clock(-3h);
+  c.world.run_for(2min);
+  const wall_time interrupted = c.client_env().clock.now();
+  c.world.run_for(2min);
+  REQUIRE(c.start(0));
+  c.world.run_for(20s);
+  const api::standing_status status = c.rule_status();
+  REQUIRE(status.missed);
+  CHECK(status.missed->from < interrupted);
+  CHECK(interrupted < status.missed->to);
+}
+
+TEST_CASE("A1: an interruption is reported even if the clock is set back during it", "[node]") {
+  alerting_cluster c(3);
+  c.put("/documents/alert/oom", {{"question", "topic=web"}, {"over", "30s"}, {"fewer_than", 1}});
+  c.world.run_for(10min);
+  const std::size_t evaluating = c.evaluating_node();
+  for (const std::size_t offset : {1U, 2U}) c.kill((evaluating + offset) % 3);
+  c.world.run_for(3min);
+  for (std::size_t i = 0; i < 3; ++i) c.host(i).step_wall_clock(-8min);
+  c.world.run_for(10s);
+  for (const std::size_t offset : {1U, 2U}) REQUIRE(c.start((evaluating + offset) % 3));
+  c.world.run_for(2min);
+  const api::standing_status status = c.rule_status(evaluating);
+  REQUIRE(status.missed);
+  CHECK(status.missed->to - status.missed->from > 2min);
+}
+
 TEST_CASE("A2: an alert that a substitute node sent is resolved when the usual node returns",
           "[node]") {
   alerting_cluster c(3);
