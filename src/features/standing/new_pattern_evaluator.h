@@ -42,6 +42,8 @@ class new_pattern_evaluator final : public alert_source {
   void note_first_line(std::int64_t at);
   // Returns the time from which patterns can be reported, or nullopt if there are no lines yet.
   std::optional<std::int64_t> begins() const;
+  // Returns the time before which the patterns of stored lines are learned but not reported.
+  std::int64_t learns_to() const { return memory_.learns_to; }
   // Returns the time from which to read stored matches to catch up after a restart or failover.
   std::int64_t start_reading(std::int64_t now);
   // Adds a match with timestamp `at` and ID `line`. Matches arrive roughly in order and may repeat.

@@ -245,7 +245,8 @@ env::awaitable<void> alert_job::judge() {
   if (erasures_ != nullptr) feeding.spawn(obey_erasures());
   feeding.spawn(feed_->follow());
   feeding.spawn(feed_->run_evaluation());
-  feeding.spawn(progress_.run(with, hours()));
+  feeding.spawn(
+      progress_.run(with, hours(), [this] { return shapes_ ? shapes_->learns_to() : 0; }));
   feeding.spawn(
       env::every(env_.loop, others_state_read_every, [this] { return merge_others_state(); }));
   for (const auto& t : senders_) sending.spawn(send_after_replaced(*t));

@@ -137,7 +137,8 @@ void rule_progress::note_complete(duration interval) {
 }
 
 env::awaitable<void> rule_progress::run(const feed_setup& with,
-                                        const standing::working_hours& hours) {
+                                        const standing::working_hours& hours,
+                                        std::function<std::int64_t()> learns_to) {
   hours_ = &hours;
   if (missed_before_pause_) {
     report(*missed_before_pause_, 0);
@@ -159,7 +160,7 @@ env::awaitable<void> rule_progress::run(const feed_setup& with,
     }
     if (!unchecked_ || now() - unchecked_->end < in_milliseconds(check_delay)) continue;
     const range interruption = *unchecked_;
-    const result<> checked = co_await check(with, interruption);
+    const result<> checked = co_await check(with, interruption, learns_to());
     if (!checked && checked.error().code == errc::cancelled) co_return;
     if (!checked && now() - interruption.end < in_milliseconds(check_tried_for)) {
       pause = retry.next();
@@ -203,11 +204,17 @@ env::awaitable<result<rule_progress::unseen_count>> rule_progress::count_unseen(
   co_return unseen;
 }
 
-env::awaitable<result<>> rule_progress::check(const feed_setup& with, range interruption) {
+env::awaitable<result<>> rule_progress::check(const feed_setup& with, range interruption,
+                                              std::int64_t learns_to) {
   const std::int64_t delay_ms = rule_.of_shapes() ? 0 : in_milliseconds(rule_.delay);
   const std::int64_t earliest = std::max(progress_.started_ms, resumed_ms_);
-  const range skipped{std::max(interruption.begin - delay_ms, earliest),
-                      interruption.end - in_milliseconds(reach_of(rule_))};
+  range skipped{std::max(interruption.begin - delay_ms, earliest),
+                interruption.end - in_milliseconds(reach_of(rule_))};
+  // A rule that has to learn its patterns again does not catch up on the lines that it learns from.
+  // This is expected if the rule is new or has just been resumed.
+  if (interruption.begin > earliest || skipped.begin < skipped.end) {
+    skipped.end = std::max(skipped.end, std::min(learns_to, interruption.end));
+  }
   // These rules can miss an incident in a period without any lines.
   if (rule_.of_silence() || rule_.of_shapes() || !rule_.calc.below.empty()) {
     if (skipped.begin < skipped.end) report(skipped, 0);

@@ -44,7 +44,9 @@ class rule_progress {
   void note_interrupted() { is_interrupted_ = true; }
 
   // Checks what the rule has missed in each interruption, until the task is cancelled.
-  env::awaitable<void> run(const feed_setup& with, const standing::working_hours& hours);
+  // `learns_to` returns the time before which the rule only learns from stored lines, or 0.
+  env::awaitable<void> run(const feed_setup& with, const standing::working_hours& hours,
+                           std::function<std::int64_t()> learns_to);
 
   // Adds the progress to `changes` if it is due to be saved, or if `changes` is being saved anyway.
   void add_changes(standing::alert_state& changes, bool is_last);
@@ -61,7 +63,8 @@ class rule_progress {
   std::int64_t now() const { return unix_ms(env_.clock.now()); }
   std::int64_t listed_after() const;
   env::awaitable<result<unseen_count>> count_unseen(const feed_setup& with, range lines);
-  env::awaitable<result<>> check(const feed_setup& with, range interruption);
+  env::awaitable<result<>> check(const feed_setup& with, range interruption,
+                                 std::int64_t learns_to);
   void report(range period, std::uint64_t lines);
 
   env::environment env_;

@@ -185,6 +185,22 @@ TEST_CASE("A1: an interruption is reported even if the clock is set back during 
   CHECK(status.missed->to - status.missed->from > 2min);
 }
 
+TEST_CASE("A1: a rule that learns its patterns again reports the whole interruption", "[node]") {
+  alerting_cluster c;
+  c.push(0, "all is well", 25h);
+  c.put("/documents/alert/oom", {{"question", "topic=web"}, {"new", "2h"}});
+  c.world.run_for(1min);
+  c.stay_down(2min);
+  c.world.run_for(1min);
+  REQUIRE_FALSE(c.rule_status().missed);
+  c.stay_down(3h);
+  const wall_time restarted = c.client_env().clock.now();
+  c.world.run_for(1min);
+  const api::standing_status status = c.rule_status();
+  REQUIRE(status.missed);
+  CHECK(status.missed->to >= restarted - 5s);
+}
+
 TEST_CASE("A2: an alert that a substitute node sent is resolved when the usual node returns",
           "[node]") {
   alerting_cluster c(3);
