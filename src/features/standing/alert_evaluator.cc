@@ -21,7 +21,6 @@ constexpr std::int64_t seen_noted_every = 3'600'000;
 // A condition that holds for less than this may begin and end between two evaluations.
 constexpr std::int64_t unfired_ms_min = 1000;
 constexpr std::int64_t resolution_slack_ms = 1000;
-constexpr std::int64_t unfired_kept_ms = 3'600'000;
 // Rules with a higher threshold skip note_hourly(), and save match IDs only after they are erased.
 constexpr std::uint64_t hourly_ids_max = 16;
 // Ingesters accept timestamps up to this far in the future, so a later one indicates a wrong clock.
@@ -579,8 +578,6 @@ void alert_evaluator::note_unfired(const live_alert& a, const measure& by,
     if (!was_due || was_covered || range.end > by.at || range.end <= period.begin) continue;
     REACHED("a rule found that its condition had been true during an interruption");
     unfired_.add(range);
-    // The period may be much older than `by.at` if the process has been frozen since the last pass.
-    unfired_.forget_before(std::min(by.at, last_pass_) - unfired_kept_ms);
   }
 }
 

@@ -28,6 +28,8 @@ constexpr duration progress_saved_every_max = std::chrono::minutes(10);
 constexpr duration clock_step_restart_max = std::chrono::seconds(30);
 // The saved progress of a rule that was not interrupted lags by less than this when it is paused.
 constexpr duration progress_lag_max = std::chrono::seconds(15);
+// An older period can only come from merged state, unless the rule was interrupted at that time.
+constexpr duration unfired_period_age_max = std::chrono::hours(1);
 constexpr duration missed_period_shown_for = std::chrono::days(7);
 constexpr duration interruption_shown_for = std::chrono::days(1);
 // A shorter interruption, such as that for a change of the rule, is not shown.
@@ -114,8 +116,8 @@ void rule_progress::note_evaluated(const standing::time_range_set& unfired) {
   evaluated_progress_ = progress_;
   const bool is_catching_up = is_interrupted_ || unchecked_ || env_.clock.boot() > next_note_due_;
   for (const range& period : unfired.all()) {
-    const bool was_evaluated =
-        is_catching_up && period.end <= progress_.complete_ms - in_milliseconds(rule_.delay);
+    const duration margin = is_catching_up ? rule_.delay : rule_.delay + unfired_period_age_max;
+    const bool was_evaluated = period.end <= progress_.complete_ms - in_milliseconds(margin);
     const bool is_new = period.begin > std::max(progress_.started_ms, resumed_ms_) &&
                         period.end > unfired_reported_to_ms_;
     if (is_new && !was_evaluated) unfired_.add(period);

@@ -201,6 +201,17 @@ TEST_CASE("A1: a rule that learns its patterns again reports the whole interrupt
   CHECK(status.missed->to >= restarted - 5s);
 }
 
+TEST_CASE("A1: a condition that was waiting for -for is reported after a long outage", "[node]") {
+  alerting_cluster c;
+  c.put_alert({{"over", "5m"}, {"for", "2m"}});
+  c.push(0, "OutOfMemory");
+  c.world.run_for(30s);
+  c.stay_down(GENERATE(20min, 120min));
+  c.world.run_for(1min);
+  CHECK(c.rule_status().missed);
+  CHECK(c.notifications.empty());
+}
+
 TEST_CASE("A2: an alert that a substitute node sent is resolved when the usual node returns",
           "[node]") {
   alerting_cluster c(3);
