@@ -12,6 +12,14 @@ std::string shown(std::string_view text) {
   return "\"" + std::string(text.substr(0, 60)) + "\"";
 }
 
+// Returns true if a line that was stored weeks in the future has been given an earlier timestamp.
+// An agent must do this if the block was never acknowledged and the ingester's clock has since been
+// corrected, because every ingester then refuses the original (rule K5).
+bool corrects_future_timestamp(const ulid& stored, const ulid& replacement) {
+  constexpr std::uint64_t three_weeks_ms = 21ULL * 24 * 3'600'000;
+  return stored.ms() > replacement.ms() + three_weeks_ms;
+}
+
 }  // namespace
 
 std::uint64_t ledger::add(std::uint64_t batch, const std::string& topic, std::string_view words) {
@@ -70,7 +78,9 @@ result<> ledger::seen(std::uint64_t number, const ulid& id) {
     r.is_only_announced = false;
     return {};
   }
-  const auto has_ended = [&](const auto& r) { return has_expired(l, std::min(r.id, id)); };
+  const auto has_ended = [&](const auto& r) {
+    return has_expired(l, std::min(r.id, id)) || corrects_future_timestamp(r.id, id);
+  };
   if (l.ingester == by_agent && has_expired && l.records.size() == l.times_sent &&
       std::ranges::all_of(l.records, has_ended)) {
     ++l.times_sent;
