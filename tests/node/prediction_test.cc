@@ -161,6 +161,39 @@ TEST_CASE("K52: plain `oklog forget` is suggested only if no lines can be lost",
   }
 }
 
+TEST_CASE("K52: a new store does not cause a second command after `oklog forget`", "[node]") {
+  prediction_world w;
+  w.members[2].state = cluster::state::left;
+  w.forgets(C);
+  cluster::store_entry newcomer;
+  newcomer.id = D;
+  newcomer.factor = 2;
+  newcomer.admitted = GENERATE(false, true);
+  std::string expected = "only_copy_missing";
+  SECTION("the other stores hold all lines") {
+    expected = "replacing_copies";
+  }
+  SECTION("the store is not new, but has lost its roster") {
+    newcomer.epoch = 2;
+  }
+  SECTION("the other replica is down too") {
+    w.dies(1);
+  }
+  SECTION("the forgotten store had lines without a second replica") {
+    cluster::store_entry forgotten = *w.roster.store(C);
+    forgotten.proved = 1;
+    ++forgotten.revision;
+    REQUIRE(w.roster.put(forgotten));
+  }
+  REQUIRE(w.roster.put(newcomer));
+  w.add(D, 4);
+  const auto notices = missing_member_notices(w);
+  const auto is_about_c = [](const api::notice& n) { return n.values.at("id") == format(C); };
+  const auto notice = std::ranges::find_if(notices, is_about_c);
+  REQUIRE(notice != notices.end());
+  CHECK(notice->code == expected);
+}
+
 TEST_CASE("prediction: if replicas cannot be replaced, the notice gives the reason and a remedy",
           "[node]") {
   prediction_world w;

@@ -87,6 +87,18 @@ const cluster::member* running_at(const accounting& who, const std::string& addr
   return nullptr;
 }
 
+// Returns the roster without the running stores that may still be waiting for their first clean
+// pass. Such a store lowers the verified replica count, but its arrival puts no lines at risk. A
+// store in a later epoch is kept, because it may have lost lines that it shared with a down store.
+cluster::roster without_new_stores(const accounting& who, const std::vector<ulid>& down) {
+  cluster::roster established = who.roster;
+  for (const cluster::store_entry* e : who.roster.counted()) {
+    const bool is_new = e->epoch == 1 && e->proved == 1 && e->clean_knew.empty();
+    if (is_new && std::ranges::count(down, e->id) == 0) (void)established.retire(e->id, {1, 0});
+  }
+  return established;
+}
+
 // Returns advice about a store whose replicas are being replaced. Waiting is usually enough.
 std::vector<api::notice> advice_on_gone(const accounting& who, const ulid& gone) {
   const std::vector<ulid> down = down_stores(who);
@@ -99,7 +111,9 @@ std::vector<api::notice> advice_on_gone(const accounting& who, const ulid& gone)
                                                      {"wanted", std::to_string(wanted)},
                                                      {"command", accept_loss_command(gone)}});
   }
-  if (!may_hold_only_replica(who, gone)) return {progress};
+  // A replacement that has just joined is no reason to suggest a second command (rule K52).
+  const cluster::roster established = without_new_stores(who, down);
+  if (others_hold_all(who.roster, down) || others_hold_all(established, down)) return {progress};
   const api::notice risk =
       make_notice("only_copy_missing", {{"id", format(gone)},
                                         {"n", std::to_string(down.size())},
