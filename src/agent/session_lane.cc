@@ -18,7 +18,7 @@ constexpr duration disk_wait = std::chrono::seconds(1);
 // Returns true if an ingester's clock is far ahead of this machine's clock. Either clock may be
 // wrong, so a line that has expired by the ingester's clock may still be stored elsewhere (K5).
 bool is_far_ahead(std::uint64_t ingester_ms, const env::clock& own) {
-  constexpr std::int64_t tolerance_ms = 5 * 60'000;
+  constexpr std::int64_t tolerance_ms = std::int64_t{5} * 60'000;
   return static_cast<std::int64_t>(ingester_ms) > unix_ms(own.now()) + tolerance_ms;
 }
 

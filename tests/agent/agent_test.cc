@@ -452,7 +452,7 @@ TEST_CASE_METHOD(
     "K5: if a resent block has expired only by one ingester's clock, the agent tries other "
     "ingesters for five minutes before it changes the timestamps",
     "[node]") {
-  constexpr std::uint64_t week_ms = 7 * 24 * 3'600'000;
+  constexpr std::uint64_t week_ms = std::uint64_t{7} * 24 * 3'600'000;
   // If the ingester reports its retention period, the agent finds the expired lines by itself.
   const bool reports_retention = GENERATE(false, true);
   const bool has_alternative = GENERATE(false, true);
