@@ -4,7 +4,6 @@ started is stopped. With OKLOG_TEST_TRANSCRIPT=1 the commands and their output a
 Only ports are changed: the node is told by OKLOG_* variables to take free ones, and 7650, 7651, 7652 in the
 commands become those. Where each node is given its ports, as in docs/cluster.md, 77xx become free ones.
 """
-import json
 import os
 import pathlib
 import re
@@ -118,7 +117,8 @@ class Readme(unittest.TestCase):
                 self.skipTest(f"{tool} is not installed")
         self.where = tempfile.mkdtemp(prefix="oklog-readme.")
         self.addCleanup(shutil.rmtree, self.where, ignore_errors=True)
-        self.ports = {}
+        # The ports are reserved, so that no other test can take them while the node restarts.
+        self.ports = {shown: str(oklog.free_port()) for shown in ("7650", "7651", "7652")}
         self.ports_of_others = {}  # in the tour, of who is no node
         path = os.path.dirname(os.environ["OKLOG_BIN"]) + ":" + os.environ["PATH"]
         home = {"PATH": path, "HOME": self.where, "LC_ALL": "C.UTF-8"}
@@ -126,24 +126,20 @@ class Readme(unittest.TestCase):
         self.addCleanup(self.shell.stop)
 
     def address(self, flag):
-        return "tcp://127.0.0.1:" + self.ports.get(flag, "0")
+        return "tcp://127.0.0.1:" + self.ports[flag]
 
     def start_of_node(self):
         file = os.path.join(self.where, "addresses")
         return (f"OKLOG_API={self.address('7650')} OKLOG_INGEST_FAST={self.address('7651')} "
                 f"OKLOG_INGEST_DURABLE={self.address('7652')} OKLOG_CLUSTER=127.0.0.1:0 OKLOG_ADDR_FILE={file} ")
 
-    def learn_ports(self):
-        """Waits for the first node; later ones get the same ports."""
+    def await_first_node(self):
+        """Waits until the node listens, and makes it the default for the commands that follow."""
         file = os.path.join(self.where, "addresses")
         until = time.monotonic() + PATIENCE
         while not os.path.exists(file):
             self.assertLess(time.monotonic(), until, "the node did not start:\n" + self.node_log())
             time.sleep(0.05)
-        with open(file) as f:
-            said = json.load(f)
-        for port, name in (("7650", "api"), ("7651", "fast"), ("7652", "durable")):
-            self.ports[port] = said[name].rsplit(":", 1)[1]
         self.assertIsNone(self.shell.run(f"export OKLOG_STORE=localhost:{self.ports['7650']}", lambda _: True))
 
     def await_stream(self):
@@ -216,10 +212,12 @@ class Readme(unittest.TestCase):
     def follow(self, document, least=15):
         steps = tour.script_of(TOP / document)
         self.assertGreater(len(steps), least, "the tour is gone")
+        started = False
         for command, expected, repeated in steps:
             self.step(command, self.with_ports(command).replace(NODE, self.start_of_node() + NODE), expected, repeated)
-            if NODE in command and not self.ports:
-                self.learn_ports()
+            if NODE in command and not started:
+                self.await_first_node()
+                started = True
             if command.startswith("oklog stream"):
                 self.await_stream()
 

@@ -8,7 +8,7 @@ class Dropping(unittest.TestCase):
     setUp = readme_test.Readme.setUp
     address = readme_test.Readme.address
     start_of_node = readme_test.Readme.start_of_node
-    learn_ports = readme_test.Readme.learn_ports
+    await_first_node = readme_test.Readme.await_first_node
     with_ports = readme_test.Readme.with_ports
     node_log = readme_test.Readme.node_log
     step = readme_test.Readme.step
