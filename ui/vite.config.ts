@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { brotliCompressSync, gzipSync } from "node:zlib";
-import { defineConfig, type Plugin, type Rollup } from "vite";
+import { defineConfig, type Plugin, type Rolldown } from "vite";
 
 // Writes NAME.gz and NAME.br beside each file, so that nodes never have to compress. Browsers accept Brotli
 // only over TLS and from localhost.
@@ -36,10 +36,10 @@ const fixedChartLocale: Plugin = {
 
 // Many small files compress worse than a few large ones. So what is not needed at once is in three: the bars, cards and
 // line details, the translations of the nodes' sentences, and everything that opens on request.
-function chunkOf(id: string, { getModuleInfo }: { getModuleInfo: Rollup.GetModuleInfo }): string {
+function chunkOf(id: string, context: Rolldown.ChunkingContext): string {
   const users = new Set([id]); // and all that import it, directly or not
-  for (const user of users) for (const next of getModuleInfo(user)!.importers) users.add(next);
-  if ([...users].some((user) => getModuleInfo(user)!.isEntry)) return "index";
+  for (const user of users) for (const next of context.getModuleInfo(user)!.importers) users.add(next);
+  if ([...users].some((user) => context.getModuleInfo(user)!.isEntry)) return "index";
   if ([...users].some((user) => /\/view\/(bars\/plot|changes\/cards|list\/panel)\.tsx$/.test(user))) return "plot";
   return id.endsWith("/said_zh.ts") ? "said_zh" : "panels";
 }
@@ -55,9 +55,14 @@ export default defineConfig({
     outDir: "dist",
     emptyOutDir: true,
     assetsInlineLimit: 0,
-    modulePreload: { polyfill: false },
+    modulePreload: false,
     reportCompressedSize: false,
-    rollupOptions: { output: { manualChunks: chunkOf } },
+    rolldownOptions: {
+      output: {
+        minify: true, // The first load is only within its size limit if both Rolldown and Terser minify it.
+        codeSplitting: { includeDependenciesRecursively: false, groups: [{ name: chunkOf }] },
+      },
+    },
   },
   worker: { format: "es" },
 });

@@ -62,7 +62,7 @@ await build({
   packages: "external",
   platform: "node",
   format: "esm",
-  target: "node18",
+  target: "node26",
   sourcemap: "inline",
   logLevel: "warning",
 });

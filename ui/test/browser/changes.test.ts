@@ -174,7 +174,7 @@ test("changes: scrolling collapses the cards without moving the lines, but a cli
   const before = (await line.boundingBox())!.y;
   await w.page.mouse.wheel(0, -44);
   await isFolded(w);
-  await w.page.waitForFunction(([e, y]) => Math.abs(e.getBoundingClientRect().y - y) < 1, [(await line.elementHandle())!, before + 44] as const);
+  await w.page.waitForFunction(([e, y]) => Math.abs(e.getBoundingClientRect().y - y) < 1, [await line.elementHandle(), before + 44] as const);
   await w.close();
 });
 

@@ -135,7 +135,7 @@ test("keys: a dialog stays open if the previous dialog's close event arrives lat
     const previous = await w.page.getByRole("dialog").elementHandle();
     await close();
     await w.page.keyboard.press("s");
-    await previous!.evaluate((dialog) => dialog.dispatchEvent(new Event("close")));
+    await previous.evaluate((dialog) => dialog.dispatchEvent(new Event("close")));
     await w.text("dialog[open] h2", /^Settings$/);
   }
   await w.close();

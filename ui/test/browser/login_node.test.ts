@@ -54,8 +54,8 @@ test("login: a real node accepts a token from the UI, and shows only that token'
   await node.forward("web GET /tea 200\n", agents);
   await node.forward("mail queue 200\n", agents);
   const ask = (headers = {}) => fetch(`http://${node.api}/store/query`, { headers });
-  assert.equal(await lackOf(await ask()), "token");
-  assert.equal(await lackOf(await ask({ Authorization: `Bearer ${agents}` })), "right");
+  assert.equal(lackOf(await ask()), "token");
+  assert.equal(lackOf(await ask({ Authorization: `Bearer ${agents}` })), "right");
 
   const w = await Watched.open(browser, node.page + "?q=200");
   const signIn = async (token: string) => {

@@ -32,7 +32,7 @@ function answerOf(chunks: Uint8Array[], end: "close" | "error" = "close", header
   let i = 0;
   const body = new ReadableStream<Uint8Array>({
     pull(c) {
-      if (i < chunks.length) c.enqueue(chunks[i++]);
+      if (i < chunks.length) c.enqueue(chunks[i++]!);
       else if (end === "close") c.close();
       else c.error(new TypeError("network error"));
     },
