@@ -131,7 +131,7 @@ TEST_CASE("formats: asking for one field gives the value that reading all fields
 TEST_CASE("formats: the general rules find the level where a format leaves it to them", "[query]") {
   field_reader reader;
   for (const std::string_view name : {"nginx-error", "spring-boot", "logback"}) {
-    const format_ptr& format = format_set().find(name);
+    const format_ptr format = format_set().find(name);
     CHECK_FALSE(format->has_field("level"));
     for (const std::string& sample : samples_of_format(*format)) {
       INFO(sample);
@@ -173,7 +173,7 @@ TEST_CASE("formats: a client has no port, and an upstream has no scheme or path"
 }
 
 TEST_CASE("formats: colours, CR LF and the journal's pid do not change the fields", "[query]") {
-  const format_ptr& sshd = format_set().find("sshd");
+  const format_ptr sshd = format_set().find("sshd");
   const std::string line = "Failed password for root from 192.0.2.66 port 40723 ssh2";
   const std::string plain = fields_by_format(*sshd, line);
   CHECK_THAT(plain, Catch::Contains("client=192.0.2.66|"));

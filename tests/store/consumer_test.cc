@@ -278,8 +278,8 @@ TEST_CASE("consumer: every order of failures keeps each claim until it is answer
         answer = roll(5) == 0 ? consumer::input(in::fetch_failed{f->what})
                               : in::fetched{f->what, roll(2), roll(40) * MiB, {}};
       } else if (std::get_if<out::merge>(&o)) {
-        answer = roll(4) == 0 ? consumer::input(in::merge_failed{})
-                              : in::merged{{{"p", {0, 0}, {}, {"me", "B"}}}, "me"};
+        const in::merged merged{{{"p", {0, 0}, {}, {"me", "B"}}}, "me"};
+        answer = roll(4) == 0 ? consumer::input(in::merge_failed{}) : merged;
       } else if (const auto* r = std::get_if<out::replicate>(&o)) {
         answer = roll(4) == 0 ? consumer::input(in::replicate_failed{r->piece, r->store_id})
                               : in::replicated{r->piece, r->store_id};

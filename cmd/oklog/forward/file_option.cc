@@ -78,7 +78,8 @@ std::vector<std::string> typed_patterns(env::filesystem& fs, const std::string& 
   const std::string whole = whole_path(typed);
   if (fs.facts_of(whole)) return {whole};
   std::vector<std::string> list = input::patterns_in_list(typed);
-  const bool is_one = list.empty() || input::patterns_without_files(fs, {{{whole}}}).empty();
+  const std::vector<input::file_rule> rules = {{{whole}}};
+  const bool is_one = list.empty() || input::patterns_without_files(fs, rules).empty();
   if (is_one) return {whole_path(input::with_home(typed))};
   for (std::string& one : list) one = whole_path(input::with_home(one));
   return list;

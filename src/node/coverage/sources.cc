@@ -1,6 +1,7 @@
 #include "node/coverage/sources.h"
 
 #include <algorithm>
+#include <ranges>
 #include <string_view>
 #include <unordered_map>
 
@@ -104,8 +105,8 @@ source_coverage sources_of(const query& q, const std::vector<host_backlog>& host
   std::stable_sort(behind.begin(), behind.end(),
                    [](const auto* a, const auto* b) { return a->until_ms < b->until_ms; });
   std::ranges::stable_sort(late, {}, &host_backlog::until_ms);
-  late.resize(std::min(late.size(), source_coverage::late_hosts_max));
-  for (const host_backlog* h : late) all.late_hosts.push_back(holder_of(*h).host);
+  for (const host_backlog* h : late | std::views::take(source_coverage::late_hosts_max))
+    all.late_hosts.push_back(holder_of(*h).host);
   const std::size_t named = std::min(behind.size(), source_coverage::named_max);
   for (std::size_t i = 0; i < named; ++i) all.holding.push_back(holder_of(*behind[i]));
   all.more = behind.size() - named;

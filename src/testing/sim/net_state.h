@@ -20,7 +20,7 @@ inline error stopped(const char* what) {
 struct net_state;
 
 struct segment {
-  duration due;
+  duration due{};
   std::string bytes;
   bool fin = false;
   bool reset = false;

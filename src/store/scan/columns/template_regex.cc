@@ -160,8 +160,10 @@ class template_decider {
 
   // Returns values that cover every length, sign and month name in the column's range.
   static std::vector<std::int64_t> examples_of(const columns::integer_form& form) {
-    std::vector<std::int64_t> examples{form.lowest};
-    if (form.is_time && !form.slashes) return examples;
+    if (form.is_time && !form.slashes) return {form.lowest};
+    std::vector<std::int64_t> examples;
+    examples.reserve(16);  // Starting from a list causes a false -Warray-bounds warning in g++ 16.
+    examples.push_back(form.lowest);
     examples.push_back(form.highest);
     if (form.is_time) {
       std::int64_t month = std::int64_t{28} * 86'400;
