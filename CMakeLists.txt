@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(oklog VERSION 0.8.0 LANGUAGES CXX)
 
 option(OKLOG_UNIT_TESTS "build the unit and simulation tests, which need Catch2" OFF)

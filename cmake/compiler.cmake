@@ -1,18 +1,27 @@
 # One language level and one set of warnings for every target.
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # oklog has no C++ modules, and the scan would disable unity builds.
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+
+# Cross builds are exempt, because Debian 12's cross compiler for arm64 is g++ 12.
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16 AND NOT CMAKE_CROSSCOMPILING)
+  message(FATAL_ERROR "oklog needs GCC 16 or newer, but ${CMAKE_CXX_COMPILER} is version ${CMAKE_CXX_COMPILER_VERSION}. "
+                      "Install it (see scripts/install-toolchain), and delete ${CMAKE_BINARY_DIR}.")
+endif()
 
 # Files of a target are compiled some at a time: half of what most of them cost is headers. With OFF
 # each stands for itself (docs/dev/decisions.md).
 set(CMAKE_UNITY_BUILD ON CACHE BOOL "compile several files as one")
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 32 CACHE STRING "how many: more build faster as a whole, and slower after an edit")
 
+# With huge pages, the compiler runs about a tenth faster.
+set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1)
 find_program(CCACHE ccache)
 if(CCACHE)
   # Without these two ccache refuses whatever uses a precompiled header.
-  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
+  list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
 endif()
 find_program(MOLD mold)
 if(MOLD)
@@ -36,8 +45,6 @@ if(OKLOG_SANITIZE)
     # Of these three g++ makes a third of all code. ASan sees the first two's faults, and the fuzz
     # preset, which is clang's, keeps the third on everything that reads bytes.
     add_compile_options($<$<CXX_COMPILER_ID:GNU>:-fno-sanitize=null,vptr,alignment>)
-    # clang 14 cannot assemble this check of coroutines ("a difference across sections")
-    add_compile_options($<$<CXX_COMPILER_ID:Clang>:-fno-sanitize=function>)
   endif()
 endif()
 

@@ -1,9 +1,6 @@
 # Everything here is a Debian package; scripts/install-dependencies names them.
 find_package(PkgConfig REQUIRED)
 find_package(Threads REQUIRED)
-if(POLICY CMP0167)
-  cmake_policy(SET CMP0167 NEW)  # Boost's own description of itself, instead of FindBoost
-endif()
 find_package(Boost 1.81 REQUIRED)  # or newer
 find_package(spdlog REQUIRED)
 find_package(CLI11 REQUIRED)

@@ -1,7 +1,7 @@
 # cmake -DTOP= -DOUT= -P write_commit.cmake
 # Generates a source file that contains the commit ID for `oklog version`. This script runs in every
 # build, but rewrites the file only if the commit has changed.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 set(commit "")
 if(EXISTS ${TOP}/.git)  # An unpacked tarball could be inside an unrelated repository.

@@ -12,7 +12,7 @@ defaults:
     shell: bash
 
 jobs:
-  # This job runs code from apt and npm, so it has no permission to write to the repository.
+  # This job runs code from apt, conda-forge and npm, so it has no permission to write to the repository.
   package:
     runs-on: ubuntu-24.04
     container: debian:12  # scripts/package needs Debian 12, and root to install the compilers.
@@ -21,14 +21,20 @@ jobs:
       contents: read
     steps:
       # The build reads the commit's hash and time with git, which must trust a directory that another user owns.
-      - name: Install git
+      - name: Install git and bzip2
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends ca-certificates git
+          apt-get install -y --no-install-recommends bzip2 ca-certificates git
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - name: Install the toolchain
+        run: scripts/install-toolchain
       - name: Check the tag
         run: scripts/release check "$GITHUB_REF_NAME"
       - name: Build the packages

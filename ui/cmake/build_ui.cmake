@@ -1,7 +1,7 @@
 # cmake -DNPM= -DSOURCES= -DUI= -DOUT= -P build_ui.cmake
 # Brings UI/dist up to date with SOURCES, copies it to OUT/dist and writes OUT/assets.cc, which takes
 # the copy's bytes in with .incbin. Several builds may do so at once: one works, the others wait.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 function(run what)
   execute_process(COMMAND ${ARGN} WORKING_DIRECTORY ${UI}
@@ -53,7 +53,7 @@ function(build_dist)
     return()
   endif()
   if(NOT NPM)
-    message(FATAL_ERROR "The page needs npm: apt-get install nodejs npm, then run cmake again.")
+    message(FATAL_ERROR "The web UI needs npm. Install Node.js 26, and run cmake again.")
   endif()
   hash_of(packages ${UI}/package.json ${UI}/package-lock.json)
   is_stamped(installed ${UI}/node_modules/.installed ${packages})

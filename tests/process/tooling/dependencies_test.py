@@ -16,8 +16,8 @@ class Elsewhere(unittest.TestCase):
         self.addCleanup(shutil.rmtree, self.folder)
         for name in ("bash", "dirname", "mkdir", "grep", "sed", "sort"):
             (self.folder / name).symlink_to(str(shutil.which(name)))
-        for name in ("g++", "cmake", "ninja", "pkg-config", "node", "npm"):
-            self.prints(name, "version 20.1.0")
+        for name in ("ar", "g++", "cmake", "ninja", "pkg-config", "node", "npm"):
+            self.prints(name, "version 26.1.0")
         self.prints("id", "1000")
         (self.folder / "boost").mkdir()
 
@@ -50,7 +50,13 @@ class Elsewhere(unittest.TestCase):
 
     def test_a_tool_that_is_too_old_is_reported(self) -> None:
         self.prints("cmake", "cmake version 3.9.1")
-        self.check(1, "cmake 3.25 or newer (found 3.9.1)", ARCHIVE)
+        self.check(1, "cmake 4.4 or newer (found 3.9.1)", "scripts/install-toolchain", ARCHIVE)
+
+    def test_a_missing_compiler_is_reported_instead_of_installing_an_old_one(self) -> None:
+        self.has_boost("1_88")
+        self.apt_has("g++")
+        (self.folder / "g++").unlink()
+        self.check(1, "g++ 16 or newer (not found)", "scripts/install-toolchain")
 
     def test_the_script_chooses_a_boost_version_that_apt_offers(self) -> None:
         self.has_boost("1_74")

@@ -40,7 +40,7 @@ class ReleaseScript(unittest.TestCase):
         shutil.copytree(TOP / "scripts/package.d", self.root / "scripts/package.d")
         for name in ("CMakeLists.txt", "CHANGELOG.md", "scripts/release", "scripts/manifests"):
             shutil.copy(TOP / name, self.root / name)
-        for name, text in (("scripts/package", PACKAGE), ("gh", GH)):
+        for name, text in (("scripts/install-toolchain", "#!/bin/sh\n"), ("scripts/package", PACKAGE), ("gh", GH)):
             (self.root / name).write_text(text)
             (self.root / name).chmod(0o755)
         self.env = {"PATH": f"{self.root}:{os.environ['PATH']}", "GITHUB_REF_NAME": TAG,

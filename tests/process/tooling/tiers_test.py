@@ -10,7 +10,7 @@ TOP = pathlib.Path(__file__).resolve().parents[3]
 COPIED = (".ci/run", "CMakePresets.json", "cmake/tiers.cmake", "scripts/test", "scripts/lib/before_deadline",
           "scripts/lib/steps.sh", "scripts/lib/summarize_tests.py", "scripts/lib/trees.sh")
 PROJECT = """
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(tiny LANGUAGES NONE)
 include(cmake/tiers.cmake)
 enable_testing()
