@@ -44,7 +44,7 @@ result<std::string> read_token_file(env::filesystem& fs, const std::string& path
 }
 
 bool is_ip(std::string_view host) {
-  return host.find(':') != host.npos || host.find_first_not_of("0123456789.") == host.npos;
+  return host.contains(':') || host.find_first_not_of("0123456789.") == host.npos;
 }
 
 std::string place_of(const env::address& a) {

@@ -34,9 +34,9 @@ result<import_words> sort_import_words(const std::vector<std::string>& words) {
     std::error_code unknown;
     if (std::filesystem::is_directory(word, unknown)) {
       out.directories.push_back(word);
-    } else if (unknown == std::errc::permission_denied && word.find('/') != word.npos) {
+    } else if (unknown == std::errc::permission_denied && word.contains('/')) {
       return fail(errc::invalid, excerpt(word) + ": " + unknown.message());
-    } else if (word.find("://") == word.npos && word.find('/') != word.npos) {
+    } else if (!word.contains("://") && word.contains('/')) {
       return fail(errc::invalid, excerpt(word) + ": there is no such directory");
     } else {
       TRY_LET(env::address ingester, env::parse_address(word, import_port));

@@ -56,8 +56,8 @@ bool has_stack_frames(std::string_view value) {
     for (const std::string_view one : {before, line}) {
       const std::string_view place = trim_right(one, "0123456789");
       const bool is_script =
-          place.size() < one.size() && place.ends_with(':') && one.find('@') != one.npos;
-      if (is_script || one.find(":in `") != one.npos || one.find(":in '") != one.npos) return true;
+          place.size() < one.size() && place.ends_with(':') && one.contains('@');
+      if (is_script || one.contains(":in `") || one.contains(":in '")) return true;
     }
     before = line;
   }
@@ -113,7 +113,7 @@ bool unfold_values(flagged_text& line, int wrappers_left) {
 
 std::vector<marked_line> unfold_traces(std::string_view line,
                                        const std::vector<text_span>& marked) {
-  if (line.find("\\n") == line.npos) return {};
+  if (!line.contains("\\n")) return {};
   flagged_text all{std::string(line), std::string(line.size(), '\0')};
   for (const text_span& span : marked) {
     const std::size_t size = span.end - span.begin;

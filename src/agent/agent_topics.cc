@@ -15,7 +15,7 @@ bool agent_topics::admit(const std::string& topic, boot_time now) {
     return false;
   }
   made_.insert(topic);
-  if (topic.find(missing_label_text) != topic.npos) unlabelled_ = topic;
+  if (topic.contains(missing_label_text)) unlabelled_ = topic;
   return true;
 }
 

@@ -212,7 +212,7 @@ bool is_index(std::string_view name) {
   constexpr std::string_view not_first = "_-+";
   constexpr std::string_view nowhere = "*?\"<>| ,#:";
   // Date math, such as "<logs-{now/d}>", is kept unevaluated, as in _bulk.
-  if (name.starts_with('<') && name.ends_with("}>")) return name.find('{') != name.npos;
+  if (name.starts_with('<') && name.ends_with("}>")) return name.contains('{');
   return !name.empty() && not_first.find(name.front()) == name.npos &&
          name.find_first_of(nowhere) == name.npos;
 }
@@ -253,7 +253,7 @@ bool is_elastic_client(const http::request& r) {
   if (r.header("Accept").value_or("").find("json") != std::string_view::npos) return true;
   const std::string agent = fold_ascii(r.header("User-Agent").value_or(""));
   return std::any_of(names.begin(), names.end(),
-                     [&](std::string_view n) { return agent.find(n) != agent.npos; });
+                     [&](std::string_view n) { return agent.contains(n); });
 }
 
 env::awaitable<result<>> answer_top(top what, const http::request& r, http::responder& out) {
@@ -289,7 +289,7 @@ env::awaitable<result<>> list_nodes(const http::request& r, http::responder& out
 
 env::awaitable<result<>> answer_setting(std::string_view json, const http::request& r,
                                         http::responder& out) {
-  if (r.path.find("/_simulate") != std::string::npos || r.path.ends_with("/_stats")) {
+  if (r.path.contains("/_simulate") || r.path.ends_with("/_stats")) {
     return out.send_error(
         404, "oklog ignores templates, pipelines and data streams, so it cannot report on them");
   }

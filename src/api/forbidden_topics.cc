@@ -77,7 +77,7 @@ class forbidden_topic_finder {
     }
     const std::string prefix = parts.value.substr(0, parts.value.size() - rest.size());
     const std::string suffix(rest.substr(alternatives.size()));
-    const bool is_anchored = prefix.find('^') != std::string::npos && suffix.ends_with('$');
+    const bool is_anchored = prefix.contains('^') && suffix.ends_with('$');
     for (const std::string_view alternative : split(alternatives, '|')) {
       const std::string text = std::string("topic~").append(prefix).append(alternative) + suffix;
       const auto one = field_condition::make(text, query_.ignore_case);

@@ -281,7 +281,7 @@ constexpr std::array other_signal_paths{
 
 otlp_format otlp_format_of(const http::request& r) {
   const std::string type = fold_ascii(r.header("Content-Type").value_or(""));
-  return type.find("json") == type.npos ? otlp_format::protobuf : otlp_format::json;
+  return type.contains("json") ? otlp_format::json : otlp_format::protobuf;
 }
 
 std::string_view content_type_of(otlp_format format) {
@@ -301,7 +301,7 @@ bool is_known_otlp_path(std::string_view path) {
 
 bool is_otlp_exporter(const http::request& r) {
   const std::string agent = fold_ascii(r.header("User-Agent").value_or(""));
-  return agent.find("otel") != agent.npos || agent.find("opentelemetry") != agent.npos;
+  return agent.contains("otel") || agent.contains("opentelemetry");
 }
 
 // This also covers wrong paths, which an exporter builds by appending to a wrong endpoint.

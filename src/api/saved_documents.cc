@@ -131,7 +131,7 @@ bool add_topic_conditions(std::string_view text, topic_use& use) {
     const bool plain = add_topic_condition(rest, use);
     limits = limits || (plain && (at == 0 || text[at - 1] == ' '));
   }
-  const auto has = [text](std::string_view part) { return text.find(part) != text.npos; };
+  const auto has = [text](std::string_view part) { return text.contains(part); };
   return limits && !has("OR") && !has("NOT") && !has("(");
 }
 

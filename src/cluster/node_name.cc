@@ -30,10 +30,10 @@ std::string describe_member(const member& m) {
 std::string with_node_names(std::string sentence, std::span<const member> members) {
   for (const member& m : members) {
     const std::string id = format(m.id);
-    if (sentence.find(id) == std::string::npos) continue;
+    if (!sentence.contains(id)) continue;
     const std::string name = node_name_of(m.data);
     const auto has_name = [&name](const member& other) { return node_name_of(other.data) == name; };
-    const bool usable = !name.empty() && name.find('`') == std::string::npos;
+    const bool usable = !name.empty() && !name.contains('`');
     if (!usable || std::ranges::count_if(members, has_name) > 1) continue;
     replace_outside_commands(sentence, id_and_name(m), name);
     replace_outside_commands(sentence, id, name);

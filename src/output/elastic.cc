@@ -40,7 +40,7 @@ result<> check_index(std::string_view name) {
   constexpr std::string_view nowhere = "\\/*?\"<>| ,#:";
   const auto is_bad = [&](char c) {
     const auto byte = static_cast<unsigned char>(c);
-    return byte <= 0x20 || byte == 0x7f || (c >= 'A' && c <= 'Z') || nowhere.find(c) != name.npos;
+    return byte <= 0x20 || byte == 0x7f || (c >= 'A' && c <= 'Z') || nowhere.contains(c);
   };
   if (name.empty()) {
     return fail(errc::invalid,

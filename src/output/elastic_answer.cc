@@ -102,7 +102,7 @@ class bulk_response_parser {
                       excerpt(body, reason_bytes_max));
     }
     std::vector<bulk_item> out;
-    const bool diverted = body.find("\"failure_store\"") != std::string_view::npos;
+    const bool diverted = body.contains("\"failure_store\"");
     if (json_.value(json_[errors]) == "false" && !diverted) return out;
     out.reserve(documents);
     for (std::size_t n = items + 1; n < json_[items].next; n = json_[n].next) {
@@ -150,14 +150,14 @@ class bulk_response_parser {
     std::string why = (status_and_type + ": ").append(reason);
     const std::string_view cause = text(in(in(error, "caused_by"), "reason"));
     if (!cause.empty()) why.append(" (").append(cause).append(")");
-    const auto in_reason = [&](std::string_view part) { return reason.find(part) != reason.npos; };
+    const auto in_reason = [&](std::string_view part) { return reason.contains(part); };
     bulk_item out{what, excerpt(why, reason_bytes_max)};
     out.retired =
         type == "index_closed_exception" ||
         (type == "cluster_block_exception" && std::ranges::any_of(retiring_blocks, in_reason));
     out.age_or_size = status == 413 || e.begins_with(age_or_size_reasons);
     out.misnamed = type == "invalid_index_name_exception";
-    const auto in_type = [&](std::string_view part) { return type.find(part) != type.npos; };
+    const auto in_type = [&](std::string_view part) { return type.contains(part); };
     out.shared = type == "class_cast_exception" ||
                  (type == "parse_exception" && reason.starts_with(unparsed_reason));
     out.internal = status == 500 && what == verdict::later &&

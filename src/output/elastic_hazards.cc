@@ -41,7 +41,7 @@ bool resembles_date(std::string_view text) {
   if (rest.front() != '-' && rest.front() != '/' && rest.front() != 'T') return false;
   if (rest.find_first_not_of("0123456789-/:.,+TZ ") == std::string_view::npos) return true;
   // An ISO timestamp can also end with the name of a time zone.
-  return rest.find('T') != std::string_view::npos && rest.find(' ') == std::string_view::npos;
+  return rest.contains('T') && !rest.contains(' ');
 }
 
 bool elastic_hazards::readable(const json_object& json, std::string_view text) {

@@ -39,7 +39,7 @@ result<http::header> read_header(std::string_view line, const std::string& sourc
   const std::size_t colon = line.find(':');
   const auto control = [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; };
   const std::string_view name = line.substr(0, colon);
-  const bool bad = colon == line.npos || name.empty() || name.find(' ') != name.npos ||
+  const bool bad = colon == line.npos || name.empty() || name.contains(' ') ||
                    std::any_of(line.begin(), line.end(), control);
   if (bad)
     return fail(errc::invalid, source + " is not a valid header. Use the form \"Name: value\"");
@@ -53,7 +53,7 @@ bool is_secret_header(std::string_view name) {
                                                   "token",         "secret", "password"};
   const std::string folded = fold_ascii(name);
   return std::any_of(parts.begin(), parts.end(),
-                     [&](std::string_view part) { return folded.find(part) != folded.npos; });
+                     [&](std::string_view part) { return folded.contains(part); });
 }
 
 result<http::header_list> read_headers(std::string_view text) {
@@ -78,7 +78,7 @@ constexpr const char* proxy_login_hint = "check the settings proxy.user and prox
 // The error never quotes the setting, which may contain a password.
 result<env::endpoint> proxy_endpoint(const settings& how) {
   const std::string text = setting(how, "proxy");
-  if (text.find('@') != text.npos) {
+  if (text.contains('@')) {
     return fail(errc::invalid,
                 "the proxy address must not contain a password. Put the password in a file and use "
                 "-set proxy.user=NAME -set proxy.password.file=FILE");

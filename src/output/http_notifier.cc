@@ -15,7 +15,7 @@ constexpr std::size_t suspect_body_bytes_min = 1000;
 
 bool may_be_too_large(const external_response& response, std::size_t body_bytes) {
   // The older connectors of Microsoft Teams report this in the body of a successful response.
-  if (response.status == 413 || response.body.find("returned HTTP error 413") != std::string::npos)
+  if (response.status == 413 || response.body.contains("returned HTTP error 413"))
     return true;
   return (response.status == 400 || response.status == 422) && !blames_tls(response.body) &&
          (body_bytes >= suspect_body_bytes_min || blames_age_or_size(response.body));

@@ -19,7 +19,7 @@ constexpr std::size_t refused_in_a_row_max = 32;
 // Returns true if the request body was rejected as malformed, too large or of the wrong type.
 bool blames_content(const external_response& a) {
   // Loki responds with 500 if a push is too large to pass between its own components.
-  if (a.status == 500) return a.body.find("message larger than max") != std::string::npos;
+  if (a.status == 500) return a.body.contains("message larger than max");
   if (a.status == 400) return !blames_tls(a.body);
   return a.status == 413 || a.status == 415 || a.status == 422;
 }
@@ -35,7 +35,7 @@ class batch_refusals {
     all_.push_back({number, status_text + (said.empty() ? "" : ": " + said), status_text});
     if (status != 413 && !blames_age_or_size(reason)) ++unexplained_;
     // Loki has one age limit for all streams, and another that depends on a stream's newest entry.
-    const auto says = [&](const char* words) { return reason.find(words) != std::string::npos; };
+    const auto says = [&](const char* words) { return reason.contains(words); };
     const bool any_stream = says("has timestamp too old");
     if (!any_stream && !says("entry too far behind")) return;
     if (ids_.empty()) records_.for_each([this](const record_view& r) { ids_.push_back(r.id); });

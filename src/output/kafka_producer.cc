@@ -192,7 +192,7 @@ void kafka_producer::on_error(rd_kafka_t*, int code, const char* why, void* self
 void kafka_producer::on_log(const rd_kafka_t* of, int, const char* where, const char* text) {
   if (of == nullptr || std::string_view(where) != "MSGSET") return;
   const std::string_view said(text);
-  if (said.find("encountered error: ") == said.npos) return;
+  if (!said.contains("encountered error: ")) return;
   static const result<const input::kafka_library*> library = input::load_kafka_library();
   for (const rd_kafka_resp_err_t what : retried_errors) {
     if (said.find((*library)->err2str(what)) == said.npos) continue;

@@ -187,7 +187,7 @@ result<std::string> loki_url(const std::string& address, const settings& how) {
   rest.remove_prefix(2);
   const std::size_t slash = std::min(rest.find('/'), rest.size());
   std::string place(rest.substr(0, slash));
-  if (place.empty() || place.find('@') != place.npos) {
+  if (place.empty() || place.contains('@')) {
     return fail(errc::invalid, excerpt(shown(address)) +
                                    ": expected loki://HOST:3100. To log in, use the settings "
                                    "user=NAME and password.file=/etc/oklog/loki");

@@ -32,7 +32,7 @@ constexpr duration deferred_memory = std::chrono::hours(2);
 bool is_mail_word(std::string_view text, std::string_view punctuation) {
   return !text.empty() && text.size() <= mailbox_bytes_max &&
          std::ranges::all_of(text, [&](char c) {
-           return is_alphanumeric(c) || punctuation.find(c) != punctuation.npos;
+           return is_alphanumeric(c) || punctuation.contains(c);
          });
 }
 
@@ -85,7 +85,7 @@ result<smtp_options> read_smtp_options(std::string_view address, const settings&
   const std::string place(take_until(address, '/'));
   const std::uint16_t submission_port = tls ? 465 : 587;
   auto server = env::parse_address("tcp://" + place, o.plain ? std::uint16_t{25} : submission_port);
-  if (!server || place.find('@') != place.npos || address.empty()) {
+  if (!server || place.contains('@') || address.empty()) {
     // The error does not quote the address, because it may contain a password.
     return fail(errc::invalid,
                 "an e-mail address must name the server and then the recipients, as in "

@@ -27,7 +27,7 @@ std::string subject_header(std::string text) {
   std::vector<std::string> words;
   for (const std::string_view word : split(text, ' ')) words.emplace_back(word);
   const auto is_plain = [](const std::string& word) {
-    return !word.empty() && word.size() < mail_columns && word.find("=?") == word.npos &&
+    return !word.empty() && word.size() < mail_columns && !word.contains("=?") &&
            std::ranges::all_of(word, [](char c) { return c > ' ' && c <= '~'; });
   };
   if (!std::ranges::all_of(words, is_plain)) {

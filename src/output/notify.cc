@@ -79,8 +79,8 @@ result<> check_receiver_address(const std::string& address, const settings& how)
   if (const receiver_kind* const k = receiver_kind_of(address)) {
     return k->check(address, settings_for(address, how));
   }
-  const bool bare = address.find(':') == address.npos || address.starts_with("mailto:");
-  if (bare && address.find('@') != address.npos) {
+  const bool bare = !address.contains(':') || address.starts_with("mailto:");
+  if (bare && address.contains('@')) {
     return fail(errc::invalid,
                 excerpt(address) +
                     " is only a recipient. To send e-mail, name the server too, as in "

@@ -218,7 +218,7 @@ std::string fill_template(const std::string& text, body_format format, const not
                           bool to_chat) {
   const auto parts = parse_template(text);
   const bool is_telegram_html =
-      to_chat && text.find("parse_mode") != text.npos && fold_ascii(text).find("html") != text.npos;
+      to_chat && text.contains("parse_mode") && fold_ascii(text).find("html") != text.npos;
   std::string body;
   for (const template_part& part : parts.value()) {
     if (part.is_literal()) {

@@ -37,8 +37,8 @@ bool has_chat_markup(std::string_view text) {
   for (std::size_t at = text.find('_'); at != text.npos; at = text.find('_', at + 1)) {
     if (at == 0 || !is_alphanumeric(text[at - 1])) return true;
   }
-  return text.find_first_of("[]<>*~`|\\") != text.npos || text.find("://") != text.npos ||
-         text.find("www.") != text.npos;
+  return text.find_first_of("[]<>*~`|\\") != text.npos || text.contains("://") ||
+         text.contains("www.");
 }
 
 // Chat services show inline code literally, so a value that could be markup becomes inline code.
@@ -123,7 +123,7 @@ std::string cut_around_match(std::string text, std::size_t bytes_max) {
 bool shorten_once(notice& n) {
   if (!n.changes.empty()) {
     const auto detailed = std::find_if(n.changes.rbegin(), n.changes.rend(), [](const auto& one) {
-      return one.find('\n') != std::string::npos;
+      return one.contains('\n');
     });
     if (detailed == n.changes.rend()) {
       n.changes.pop_back();

@@ -45,7 +45,7 @@ bool blames_age_or_size(std::string_view reason) {
     if (c == '_' || c == '-') c = ' ';
   }
   const auto occurs = [&text](std::string_view phrase) {
-    return text.find(phrase) != std::string::npos;
+    return text.contains(phrase);
   };
   // Loki's ingesters end their reasons with unquoted labels.
   text.resize(std::min(text.find("for stream: {"), text.size()));
@@ -57,7 +57,7 @@ bool blames_age_or_size(std::string_view reason) {
 bool blames_tls(std::string_view response) {
   const auto opens = [response](std::string_view text) { return response.starts_with(text); };
   const auto occurs = [response](std::string_view text) {
-    return response.find(text) != std::string_view::npos;
+    return response.contains(text);
   };
   return std::ranges::any_of(tls_openings, opens) ||
          (opens("<") && std::ranges::any_of(tls_page_phrases, occurs));

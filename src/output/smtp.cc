@@ -121,7 +121,7 @@ env::awaitable<result<>> smtp_session::say_hello() {
   std::string own = options_.hello;
   if (own.empty()) {
     const std::string ip = env_.net.address_towards(stream_->remote());
-    const std::string family = ip.find(':') == std::string::npos ? "" : "IPv6:";
+    const std::string family = ip.contains(':') ? "IPv6:" : "";
     own = ip.empty() ? "localhost" : "[" + family + ip + "]";
   }
   CO_TRY_LET(hello_, co_await expect(250, "EHLO", "EHLO " + own));
@@ -130,10 +130,10 @@ env::awaitable<result<>> smtp_session::say_hello() {
 
 env::awaitable<result<>> smtp_session::log_in() {
   const std::string offered = " " + hello_.extension("auth").value_or("") + " ";
-  if (offered.find(" plain ") != std::string::npos) {
+  if (offered.contains(" plain ")) {
     CO_TRY(co_await expect(334, "AUTH PLAIN", "AUTH PLAIN"));
     encoded_password_ = smtp_base64('\0' + options_.user + '\0' + password_);
-  } else if (offered.find(" login ") != std::string::npos) {
+  } else if (offered.contains(" login ")) {
     CO_TRY(co_await expect(334, "AUTH LOGIN", "AUTH LOGIN"));
     CO_TRY(co_await expect(334, "smtp.user", smtp_base64(options_.user)));
     encoded_password_ = smtp_base64(password_);
@@ -194,7 +194,7 @@ env::awaitable<result<smtp_reply>> smtp_session::expect(unsigned code, std::stri
   if (reply.code == code) co_return reply;
   // Hide the password, because a server may echo a command that it does not understand.
   std::erase_if(reply.lines, [this](const std::string& line) {
-    return !encoded_password_.empty() && line.find(encoded_password_) != std::string::npos;
+    return !encoded_password_.empty() && line.contains(encoded_password_);
   });
   co_return fail(reply.code / 100 == 4 ? errc::busy : errc::invalid,
                  "the server rejected " + step + ": " + reply.text());

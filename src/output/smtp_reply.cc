@@ -25,7 +25,7 @@ result<std::optional<smtp_reply>> take_smtp_reply(std::string& received) {
   const std::string_view all = std::string_view(received).substr(0, smtp_reply_bytes_max);
   std::string_view rest = all;
   smtp_reply reply;
-  while (rest.find('\n') != rest.npos) {
+  while (rest.contains('\n')) {
     const std::string_view line = trim_right(take_until(rest, '\n'), "\r");
     const unsigned code = parse_number<unsigned>(line.substr(0, 3)).value_or(0);
     const char separator = line.size() > 3 ? line[3] : ' ';

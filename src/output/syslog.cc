@@ -114,7 +114,7 @@ std::vector<std::string> syslog_messages(const batch& records, bool newline) {
   std::vector<std::string> all;
   records.for_each([&](const record_view& r) {
     std::string& message = all.emplace_back(syslog_message(fields, r));
-    if (!newline || message.find('\n') == std::string::npos) return;
+    if (!newline || !message.contains('\n')) return;
     // A line feed would end the message, so it is escaped in the way that rsyslog does it.
     const std::string raw = std::exchange(message, {});
     for (const char c : raw) {

@@ -110,7 +110,7 @@ result<time_name> time_name::parse(std::string_view pattern) {
       out.span_ms_ = l->span_ms;
     }
   }
-  out.has_topic_ = pattern.find(topic_place) != pattern.npos;
+  out.has_topic_ = pattern.contains(topic_place);
   return out;
 }
 

@@ -48,7 +48,7 @@ constexpr push_input unknown_grpc_push{
 using path_parts = std::initializer_list<std::string_view>;
 
 bool contains_one_of(std::string_view text, path_parts parts) {
-  return std::ranges::any_of(parts, [&](auto part) { return text.find(part) != text.npos; });
+  return std::ranges::any_of(parts, [&](auto part) { return text.contains(part); });
 }
 
 bool starts_with_one_of(std::string_view text, path_parts parts) {

@@ -63,7 +63,7 @@ void add_host(std::vector<std::string>& hosts, const std::string& host) {
 env::awaitable<void> add_addresses(env::network& net, tls_order& order) {
   const std::vector<std::string> given = order.who.hosts;
   for (const std::string& host : given) {
-    if (host.find('*') != host.npos) continue;
+    if (host.contains('*')) continue;
     const auto found = co_await net.resolve(host);
     if (!found) continue;
     for (const std::string& ip : *found) add_host(order.who.hosts, ip);
@@ -146,7 +146,7 @@ void say_what_next(const std::string& dir, const std::vector<tls_order>& orders)
       "  %s\n",
       how_to_give);
   const std::string& one = orders.front().who.name;
-  const std::string host = one.find(':') == one.npos ? one : "[" + one + "]";
+  const std::string host = one.contains(':') ? "[" + one + "]" : one;
   std::printf(
       "Nodes still accept unencrypted connections. Once all clients use TLS, add -tls.require.\n\n"
       "Clients need ca.crt, which is not secret:\n"

@@ -76,7 +76,7 @@ int run_backup(const std::vector<std::string>& args) {
     return say("backup", "expected one directory, as in `oklog backup /backup/oklog`", exit_usage);
   }
   const std::string& name = o.directories.front();
-  if (name.find("://") != std::string::npos) {
+  if (name.contains("://")) {
     return say("backup", "expected a directory on this machine, but got a URL", exit_usage);
   }
   (void)env::raise_open_files();  // A partition may have hundreds of segments.

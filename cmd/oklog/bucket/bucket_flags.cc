@@ -151,7 +151,7 @@ std::optional<int> bucket_flags::read_server(const flags& f, bucket::client_opti
     return f.wrong("bucket.style", "\"" + excerpt(style_) + "\" is not valid. Use host or path");
   }
   // AWS's wildcard certificate does not cover bucket names that contain dots.
-  const bool fits_host = to.where.bucket.find('.') == std::string::npos;
+  const bool fits_host = !to.where.bucket.contains('.');
   to.host_style = style_.empty() ? endpoint_.empty() && fits_host : style_ == "host";
   return std::nullopt;
 }

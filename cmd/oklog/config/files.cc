@@ -377,7 +377,7 @@ bool needs_no_quotes(const std::string& text) {
     return is_alphanumeric(c) || std::string_view(" _./=-+@:%<>()~").find(c) != std::string::npos;
   };
   if (text.empty() || !std::ranges::all_of(text, harmless)) return false;
-  if (text.back() == ' ' || text.back() == ':' || text.find(": ") != text.npos) return false;
+  if (text.back() == ' ' || text.back() == ':' || text.contains(": ")) return false;
   if (is_digit(text[0]))
     return std::string_view("smhy%").find(text.back()) != text.npos ||
            (text.back() == 'd' && !text.starts_with("0x"));
@@ -406,10 +406,10 @@ std::string yaml_scalar(const std::string& text, std::size_t indent) {
   const auto lines =
       split(std::string_view(text).substr(0, text.size() - (ends_line ? 1 : 0)), '\n');
   const bool readable = std::ranges::all_of(lines, [](std::string_view line) {
-    return printable(line) == line && line.find("\xef\xbb\xbf") == line.npos;
+    return printable(line) == line && !line.contains("\xef\xbb\xbf");
   });
   std::string out;
-  if (readable && text.find('\n') == text.npos) {
+  if (readable && !text.contains('\n')) {
     for (const char c : text) out.append(c == '\'' ? 2 : 1, c);
     return "'" + out + "'";
   }

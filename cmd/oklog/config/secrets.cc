@@ -64,12 +64,12 @@ std::string hidden_address(const std::string& address) {
 // Recognizes the short options for passwords, as in `curl -u USER:PASSWORD` and `mysql -pPASSWORD`.
 bool has_login_option(std::string_view command) {
   const bool is_mysql =
-      command.find("mysql") != command.npos || command.find("mariadb") != command.npos;
+      command.contains("mysql") || command.contains("mariadb");
   std::string_view previous;
   for (const std::string_view word : split(command, ' ')) {
     const bool is_user = previous == "-u" || previous == "--user" || word.starts_with("-u") ||
                          word.starts_with("--user=");
-    if (is_user && word.find(':') != word.npos) return true;
+    if (is_user && word.contains(':')) return true;
     if (is_mysql && word.size() > 2 && word.starts_with("-p")) return true;
     if (!word.empty()) previous = word;
   }
@@ -189,7 +189,7 @@ std::vector<setting_change> form_difference(const ordered_json& from, const orde
         if (is_referenced(value) || replaced) shown = omitted_mark;
         if (shown != value) shown += sign == '+' ? " (new secret)" : " (old secret)";
         // Separate lines would look like the items of a list.
-        if (is_repeatable_key(key) && shown.find('\n') != shown.npos)
+        if (is_repeatable_key(key) && shown.contains('\n'))
           shown = json_text(json(shown));
         for (const std::string_view line : split(trim_right(shown, "\n"), '\n')) {
           all.push_back({sign, printable(key), printable(line)});

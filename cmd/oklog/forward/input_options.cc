@@ -218,7 +218,7 @@ class mq_option final : public input_option {
     }
     // Anyone who can list processes could read a password on the command line.
     const bool typed = erase_from_command_line(url_);
-    if (typed && url_.find('@') != url_.npos) {
+    if (typed && url_.contains('@')) {
       env.log.warn(
           "other users could see the RabbitMQ password on the command line while oklog was "
           "starting. Put the URL in OKLOG_MQ or in a file (-mq.url-file) instead");

@@ -18,7 +18,7 @@ std::string api_url_of_pod() {
   const char* const port = std::getenv("KUBERNETES_SERVICE_PORT");
   if (host == nullptr || port == nullptr) return {};
   const std::string name = host;
-  return "https://" + (name.find(':') == name.npos ? name : "[" + name + "]") + ":" + port;
+  return "https://" + (name.contains(':') ? "[" + name + "]" : name) + ":" + port;
 }
 
 result<> check_object_name(const std::string& flag, const std::string& name) {

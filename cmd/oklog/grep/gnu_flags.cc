@@ -85,7 +85,7 @@ std::string declared_name(std::string_view name) {
 }
 
 bool needs_value(std::string_view declared) {
-  if (declared.size() == 1) return letters_with_value.find(declared) != std::string_view::npos;
+  if (declared.size() == 1) return letters_with_value.contains(declared);
   return std::ranges::count(names_with_value, declared) > 0;
 }
 

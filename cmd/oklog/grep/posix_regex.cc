@@ -6,7 +6,7 @@ namespace {
 constexpr std::string_view operators = "(){}|+?";
 
 bool is_operator(char c) {
-  return operators.find(c) != operators.npos;
+  return operators.contains(c);
 }
 
 std::string literal(std::string_view text) {

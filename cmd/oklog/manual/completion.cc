@@ -33,7 +33,7 @@ std::string action_words(const described_command& one) {
 }
 
 bool is_subcommand(const described_command& one) {
-  return one.name.find(' ') != std::string::npos;
+  return one.name.contains(' ');
 }
 
 // Returns a `case` pattern for the first two words, each followed by a space. A parent's pattern

@@ -146,7 +146,7 @@ void examine_word(const std::string& word, query_options& o) {
 
 // Returns true for a query in the style of Splunk or LogsQL, such as "error | stats count()".
 bool is_pipeline(const std::string& word) {
-  const auto has_stage = [&word](const char* stage) { return word.find(stage) != word.npos; };
+  const auto has_stage = [&word](const char* stage) { return word.contains(stage); };
   return std::ranges::any_of(std::array{"| stats", "| count", "| sort", "| top"}, has_stage);
 }
 
@@ -299,7 +299,7 @@ bool hint_at_where(const std::string& verb, const std::vector<std::string>& word
     }
     for (const query_warning& w : query_warnings({{"q", word}}, warning_level::hint)) {
       // The command has already printed certain warnings. Other hints wait for an empty result.
-      const bool is_field_term = w.code == "search_syntax" && word.find(' ') == word.npos;
+      const bool is_field_term = w.code == "search_syntax" && !word.contains(' ');
       if (w.level != warning_level::probable && w.code != "condition" && !is_field_term) continue;
       (void)say(verb.c_str(), w.text, exit_done);
       return true;

@@ -62,7 +62,7 @@ std::string condition_for_word(const pattern_flags& flags, const std::string& wo
   const extraction extracted = flags.extracted();
   field_reader lister;
   field_reader tester;
-  while (records.find('\n') != std::string_view::npos) {
+  while (records.contains('\n')) {
     const std::string line = line_of_record(flags, take_until(records, '\n'));
     for (const text_field& field : lister.all(line)) {
       if (fold_ascii(field.value) != folded) continue;

@@ -75,7 +75,7 @@ env::awaitable<result<std::string>> read_sightings(query_session& s,
     if (rest.size() > sightings_bytes_max)
       co_return fail(errc::corruption,
                      "the result is larger than 512 MiB. Split the list and search for each part");
-    while (rest.starts_with("{\"done\":false") && rest.find('\n') != rest.npos) {
+    while (rest.starts_with("{\"done\":false") && rest.contains('\n')) {
       const std::size_t end = rest.find('\n');
       const json said = parse_json(std::string_view(rest).substr(0, end));
       const auto took = std::chrono::round<std::chrono::seconds>(s.env.clock.boot() - begun);

@@ -166,7 +166,7 @@ std::vector<std::string> with_opentelemetry_name(const std::string& ours,
 // "app=web,tier!=test,!canary".
 result<void> add_selector(std::vector<std::string>& to, std::vector<std::string>& searches,
                           const std::string& selector) {
-  if (selector.find('(') != selector.npos) {
+  if (selector.contains('(')) {
     return fail(
         errc::invalid,
         "-selector: " + excerpt(selector) +

@@ -38,9 +38,9 @@ env::awaitable<result<std::string>> newest_line(query_session& s, std::string so
 std::string container_of_log(const std::string& path) {
   const std::size_t slash = path.rfind('/');
   if (slash == path.npos) return "";
-  if (path.find("/log/pods/") != path.npos) return path.substr(0, slash);  // .../CONTAINER/1.log
+  if (path.contains("/log/pods/")) return path.substr(0, slash);  // .../CONTAINER/1.log
   constexpr std::string_view end = ".log";
-  const bool one_of_many = path.find("/log/containers/") != path.npos && path.ends_with(end) &&
+  const bool one_of_many = path.contains("/log/containers/") && path.ends_with(end) &&
                            path.size() > slash + id_digits + end.size();
   return one_of_many ? path.substr(0, path.size() - end.size() - id_digits) : "";
 }

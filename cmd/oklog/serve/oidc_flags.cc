@@ -85,7 +85,7 @@ std::optional<int> check_oidc(const flags& f, const node::config& config) {
     }
     return std::nullopt;
   }
-  if (!signon::is_safe_source(oidc.issuer) || oidc.issuer.find('?') != std::string::npos) {
+  if (!signon::is_safe_source(oidc.issuer) || oidc.issuer.contains('?')) {
     return f.wrong("oidc.issuer",
                    "expected a URL such as https://example.okta.com (http only for localhost)");
   }

@@ -315,7 +315,7 @@ std::variant<standing::alert_rule, int> rule_of(const flags& f, alert_options& o
     if (!text) return f.wrong("template", text.error().what);
     rule.body_template = *text;
     std::erase(*text, ' ');
-    if (o.changes && text->find("text}}") == std::string::npos) {
+    if (o.changes && !text->contains("text}}")) {
       return f.wrong("changes", "has no effect unless the template contains {{text}}");
     }
   }
@@ -546,7 +546,7 @@ std::string alert_details(const api::alert_status& alert) {
   if (alert.reason == standing::reason_hours_ended) return "the rule's working hours ended";
   if (alert.reason == standing::reason_group_vanished) return "not seen for a day";
   if (!alert.error.empty()) return printable(alert.error);
-  const bool is_share = alert.amount.find('%') != std::string::npos;
+  const bool is_share = alert.amount.contains('%');
   return (is_share ? printable(alert.amount) : lines_word(alert.count)) +
          (alert.too_few_lines ? "; now too few lines to evaluate" : "");
 }

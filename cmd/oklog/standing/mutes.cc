@@ -82,7 +82,7 @@ result<std::string> selected_value(const standing::alert_rule& rule,
 void warn_of_unknown_value(const api::standing_status& s, const standing::alert_rule& rule,
                            const std::string& only) {
   const auto has_value = [&](const api::alert_status& a) {
-    return a.by == only || (!rule.list.empty() && a.by.find(only) != std::string::npos);
+    return a.by == only || (!rule.list.empty() && a.by.contains(only));
   };
   if (std::ranges::any_of(s.alerts, has_value)) return;
   (void)say("alert",

@@ -38,7 +38,7 @@ constexpr json_struct manifest_json([](auto& f, auto& contents) {
 });
 
 bool stays_inside(const std::string& path) {
-  return !path.empty() && !path.starts_with('/') && path.find('\0') == std::string::npos &&
+  return !path.empty() && !path.starts_with('/') && !path.contains('\0') &&
          ("/" + path + "/").find("/../") == std::string::npos;
 }
 

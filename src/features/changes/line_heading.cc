@@ -20,7 +20,7 @@ bool contains_id(std::string_view text) {
   for (std::size_t at = 0; at < text.size(); ++at) {
     if (leading_id_size(text.substr(at)) > 0) return true;
   }
-  return text.find(variable_mark) != text.npos;
+  return text.contains(variable_mark);
 }
 
 // Returns the length of a leading group such as "[main]" or "[request 7f3a… - admin]", or 0.
@@ -30,7 +30,7 @@ std::size_t leading_tag_size(std::string_view text) {
   if (end + 1 < text.size() && text[end + 1] != ' ' && text[end + 1] != ':') return 0;
   const std::string_view inner = text.substr(1, end - 1);
   const bool has_few_words = std::ranges::count(inner, ' ') <= 1;
-  const bool is_tag = inner.find(' ') == inner.npos ||
+  const bool is_tag = !inner.contains(' ') ||
                       contains_id(inner.substr(0, inner.find(' '))) ||
                       (has_few_words && contains_id(inner)) || inner.starts_with("- ");
   return is_tag ? end + 1 : 0;
@@ -39,7 +39,7 @@ std::size_t leading_tag_size(std::string_view text) {
 // Host names and file names also contain dots, so a word is kept if it may be the message's
 // subject.
 bool is_logger_name(std::string_view word, std::string_view after) {
-  if (after.starts_with('\t') && word.find(".go:") != word.npos) return true;
+  if (after.starts_with('\t') && word.contains(".go:")) return true;
   if (!is_letter(word[0]) || word.find_first_of("(/='\"") != word.npos) return false;
   const std::string_view name = trim_right(word, ":");
   if (is_exception_name(name) || name.ends_with('.')) return false;
@@ -75,7 +75,7 @@ class heading_reader {
     if (const std::size_t tag = leading_tag_size(text)) return tag;
     const std::size_t sign = word.find_first_of(":=");
     if (sign != word.npos && is_bookkeeping(word.substr(0, sign))) {
-      if (word[sign] == '=' && word.find('"') == word.npos) return word.size();
+      if (word[sign] == '=' && !word.contains('"')) return word.size();
       const std::size_t value_end = std::min(text.find(' ', word.size() + 1), text.size());
       if (contains_id(text.substr(0, value_end)))
         return contains_id(word) ? word.size() : value_end;
@@ -92,7 +92,7 @@ class heading_reader {
     if (word.find_first_of("0123456789*") == word.npos) return false;
     // A number after the level usually belongs to the message, as in "3 pots are empty".
     if (has_level_)
-      return word.find('#') != word.npos || (word.starts_with('*') && all_digits(word.substr(1))) ||
+      return word.contains('#') || (word.starts_with('*') && all_digits(word.substr(1))) ||
              after.starts_with(" ---");
     has_time_ =
         has_time_ || is_uptime || word == variable_mark || word.find_first_of("-:/") != word.npos;

@@ -34,7 +34,7 @@ void add_rule_name(std::vector<std::string>& sentences, const std::string& name)
 
 // Returns true if a search or a condition might mention a topic.
 bool may_name_topics(const std::string& text) {
-  return text.find("topic") != std::string::npos;
+  return text.contains("topic");
 }
 
 terms without_entries(terms what) {

@@ -29,7 +29,7 @@ bool names_secret(std::string_view member) {
   for (const char* part :
        {"password", "passwd", "passphrase", "secret", "credential", "jaas", "oauthbearer.config",
         "key.pem", "apikey", "api_key", "api.key", "api-key", "access_key", "private_key"}) {
-    if (name.find(part) != name.npos) return true;
+    if (name.contains(part)) return true;
   }
   return ends_with_any(name, {"token", "pwd"});
 }

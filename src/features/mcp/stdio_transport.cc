@@ -18,7 +18,7 @@ class line_session {
 
   void take(std::string_view bytes) {
     while (!bytes.empty()) {
-      const bool ends = bytes.find('\n') != bytes.npos;
+      const bool ends = bytes.contains('\n');
       // Keep one byte more than the limit, so that the server rejects an oversized line.
       line_.append(take_until(bytes, '\n').substr(0, message_bytes_max + 1 - line_.size()));
       if (ends) end_line();

@@ -31,7 +31,7 @@ result<std::string> address_of_keys(std::string_view discovery, const std::strin
   std::string url = text_in(said, "jwks_uri");
   if (url.empty()) return fail(errc::invalid, "the issuer's OpenID configuration has no jwks_uri");
   if (const std::string name = text_in(said, "issuer"); name != issuer) {
-    if (name.find("{tenantid}") != std::string::npos) {
+    if (name.contains("{tenantid}")) {
       return fail(errc::invalid,
                   "the issuer serves several tenants. In -oidc.issuer, replace \"common\" or "
                   "\"organizations\" with your tenant's ID");

@@ -43,7 +43,7 @@ bool quotes_credential(std::string_view text, const oauth_form& sent) {
                               p.name == "code_verifier" || p.name == "client_secret";
     const std::string prefix = p.value.substr(0, prefix_bytes);
     return confidential && !prefix.empty() &&
-           (text.find(prefix) != text.npos || text.find(percent_encode(prefix)) != text.npos);
+           (text.contains(prefix) || text.find(percent_encode(prefix)) != text.npos);
   });
 }
 

@@ -72,7 +72,7 @@ bool needs_controls(std::string_view text) {
 }
 
 std::optional<wall_time> pause_end(std::string_view text) {
-  if (text.find("\"paused_until\"") == text.npos) return std::nullopt;  // Avoids parsing the JSON.
+  if (!text.contains("\"paused_until\"")) return std::nullopt;  // Avoids parsing the JSON.
   const auto until = parse_rfc3339(text_in(parse_json(text), "paused_until"));
   return until ? std::optional(*until) : std::nullopt;
 }

@@ -329,7 +329,7 @@ bool needs_shares_or_hours(std::string_view text) {
 }
 
 std::string list_of_job(std::string_view text) {
-  if (text.find("\"list\"") == text.npos) return "";  // Avoids parsing most documents.
+  if (!text.contains("\"list\"")) return "";  // Avoids parsing most documents.
   return text_in(parse_json(text), "list");
 }
 

@@ -22,7 +22,7 @@ std::optional<journal_id> which_journal(const http::request& r) {
   which.title.name = r.param("name").value_or("");
   const auto born = parse_ulid(r.param("born").value_or(""));
   const bool valid = document::valid_name(which.title.kind) &&
-                     which.title.kind.find('.') == std::string::npos &&
+                     !which.title.kind.contains('.') &&
                      document::valid_name(which.title.name) && born;
   if (!valid) return std::nullopt;
   which.born = *born;

@@ -39,7 +39,7 @@ std::string own_line_pattern(const std::string& name) {
 }  // namespace
 
 bool own_lines::contains(std::string_view text) {
-  if (text.find("Z level=") == text.npos || text.find(name_) == text.npos) return false;
+  if (!text.contains("Z level=") || !text.contains(name_)) return false;
   if (!matcher_) matcher_.emplace(matcher::make(own_line_pattern(name_), true).value());
   const bool is_own = matcher_->matches(text);
   found_ = found_ || is_own;

@@ -43,7 +43,7 @@ bool keeps_incidents(const alert_rule& rule, std::string_view address) {
   if (!address.starts_with("http")) return address.starts_with("pagerduty:");
   std::string body = rule.body_template;
   std::erase_if(body, [](char c) { return c == ' ' || c == '\t' || c == '.'; });
-  return body.find("{{action}}") != std::string::npos;
+  return body.contains("{{action}}");
 }
 
 std::vector<replaced_rule> replaced_rules_in(const std::vector<document::edition>& history,

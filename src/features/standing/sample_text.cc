@@ -127,9 +127,9 @@ struct line_quoter::tools {
 
 std::string line_quoter::quote(std::string_view line, const alert_rule& rule,
                                std::string_view value) {
-  const bool has_escapes = line.find('\\') != line.npos;
+  const bool has_escapes = line.contains('\\');
   const auto is_short = [line](std::size_t bytes_max) {
-    return line.size() <= bytes_max && line.find('\n') == line.npos;
+    return line.size() <= bytes_max && !line.contains('\n');
   };
   if (is_short(unshortened_bytes_max) && !has_escapes) return "";
   if (!tools_) tools_.reset(new tools{marker_for_question(rule.question)});
@@ -167,7 +167,7 @@ std::string line_quoter::quote(std::string_view line, const alert_rule& rule,
 }
 
 std::string sample_text(std::string_view text) {
-  if (text.find('\n') == text.npos) return cut_line(text);
+  if (!text.contains('\n')) return cut_line(text);
   const std::vector<std::string_view> lines = split(trim_right(text), '\n');
   std::size_t cause = lines.size() - 1;
   while (cause > 0 && (trim(lines[cause]).empty() || trim_left(lines[cause]) != lines[cause])) {

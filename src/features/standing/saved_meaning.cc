@@ -44,7 +44,7 @@ std::string with_label_rules(std::string text, std::string_view before, bool all
 }
 
 bool has_current_label_rules(std::string_view text) {
-  if (text.find(label_rules_parameter) == text.npos) return false;  // Avoids parsing the JSON.
+  if (!text.contains(label_rules_parameter)) return false;  // Avoids parsing the JSON.
   const auto q = api::parse_saved_query(text_in(parse_json(text), "question"));
   return q && q->extracted.label_rules() == current_label_rules;
 }

@@ -74,7 +74,7 @@ bool own_host_names::is_foreign(std::string_view host) const {
     return host.empty() ? port == 80 || port == 443 : host == std::to_string(port);
   };
   const bool own_port = has_port(port_) || has_port(published_port_);
-  if (!own_port || written.find('.') == std::string_view::npos || parse_ip(written)) return false;
+  if (!own_port || !written.contains('.') || parse_ip(written)) return false;
   const std::string name = canonical_host_name(written);
   // Docker resolves CONTAINER.NETWORK, as in oklog.oklog_default. A public top-level domain has no
   // underscore, and has hyphens only if it is internationalized.

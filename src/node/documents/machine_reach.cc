@@ -16,13 +16,13 @@ bool is_reaching_name(const std::string& setting) {
   const std::string name = fold_ascii(setting);
   if (setting.starts_with("label.")) return false;  // A label may have any name.
   return std::any_of(parts.begin(), parts.end(),
-                     [&name](std::string_view part) { return name.find(part) != name.npos; });
+                     [&name](std::string_view part) { return name.contains(part); });
 }
 
 bool is_remote_url(const json& address) {
   if (!address.is_string()) return false;
   const std::string text = fold_ascii(address.get<std::string>());
-  return text.find("://") != text.npos && !text.starts_with("file:");
+  return text.contains("://") && !text.starts_with("file:");
 }
 
 }  // namespace

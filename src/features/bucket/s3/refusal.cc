@@ -138,7 +138,7 @@ refusal read_refusal(operation what, unsigned status, const http::header_list& h
                      "), which oklog does not follow. Check -bucket.region and -bucket.endpoint")};
   }
   // MinIO, nginx and Apache all mention HTTPS when they get an unencrypted request on a TLS port.
-  if (status == 400 && said.code.empty() && body.find("HTTPS") != body.npos) {
+  if (status == 400 && said.code.empty() && body.contains("HTTPS")) {
     return {fail(errc::invalid,
                  "the server rejected the request (400) because it expects TLS on this port. Begin "
                  "-bucket.endpoint with https://")};

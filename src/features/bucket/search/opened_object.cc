@@ -56,7 +56,7 @@ result<batch> gather_records(const block_ref& old, const std::vector<block_ref>&
     TRY_LET(const batch all, load_block(source));
     all.for_each([&](const record_view& r) {
       if (!may_have_id(old, r.id)) return;
-      const bool is_line = r.text.find('\n') == std::string_view::npos;
+      const bool is_line = !r.text.contains('\n');
       if (kind == (is_line ? line_feeds::with : line_feeds::without)) return;
       fits = fits && found.has_room_for(r);
       if (fits) found.add(r);

@@ -14,7 +14,7 @@ constexpr std::string_view date_separators = "-_./:T";
 // In the layout, '9' stands for any digit and '-' for any separator.
 bool begins_with_layout(std::string_view text, std::string_view layout) {
   return std::ranges::equal(text.substr(0, layout.size()), layout, [](char c, char wanted) {
-    if (wanted == '-') return date_separators.find(c) != std::string_view::npos;
+    if (wanted == '-') return date_separators.contains(c);
     return wanted == '9' ? is_digit(c) : c == wanted;
   });
 }
@@ -34,7 +34,7 @@ std::size_t leading_date_size(std::string_view text) {
 
 // Returns the parts of a file's name before, between and after its dates.
 std::vector<std::string_view> parts_around_dates(std::string_view name) {
-  if (name.find('/') == std::string_view::npos && name.find(".log") == std::string_view::npos)
+  if (!name.contains('/') && !name.contains(".log"))
     return {name};
   std::vector<std::string_view> parts;
   std::size_t begin = 0;

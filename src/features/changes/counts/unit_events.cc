@@ -81,7 +81,7 @@ std::string without_generated_part(std::string_view unit) {
 
 bool may_be_unit_event(std::string_view pattern) {
   return std::ranges::any_of(unit_messages, [pattern](const unit_message& message) {
-    return pattern.find(message.text) != std::string_view::npos;
+    return pattern.contains(message.text);
   });
 }
 
@@ -94,7 +94,7 @@ std::optional<unit_event> unit_event_in(std::string_view line) {
     const std::string_view unit = line.substr(begin, end - begin);
     // Another program may quote such a message, for example in the output of `systemctl status`.
     const bool is_own =
-        header.empty() || header.ends_with('"') || header.find("systemd") != std::string_view::npos;
+        header.empty() || header.ends_with('"') || header.contains("systemd");
     if (!is_own || !is_unit_name(unit)) return std::nullopt;
     const std::string_view rest = line.substr(end + message.text.size());
     return unit_event{without_generated_part(unit),

@@ -62,7 +62,7 @@ line_level gravity_of(const pattern_interval_counts& shape) {
 }
 
 bool is_plain_request(const pattern_interval_counts& shape) {
-  return shape.is_access && shape.text.find('\n') == std::string::npos;
+  return shape.is_access && !shape.text.contains('\n');
 }
 
 bool begin_together(const candidate& a, const candidate& b) {

@@ -107,7 +107,7 @@ bool is_statistic(std::string_view pattern) {
   if (pattern.starts_with("# ")) return pattern.find(' ', 2) == pattern.npos;
   const bool has_number = pattern.ends_with(":<*>") || pattern.ends_with("=<*>");
   return has_number && pattern.find_first_of(" \n") == pattern.npos &&
-         pattern.find(':') != pattern.npos;
+         pattern.contains(':');
 }
 
 bool is_wordless(std::string_view pattern) {

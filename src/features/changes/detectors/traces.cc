@@ -134,8 +134,8 @@ void join_trace(const scene& all, const std::vector<const probed_line*>& lines,
 bool is_stack_frame(std::string_view text) {
   if (text == variable_mark) return true;  // A Go frame is only a path, which patterns mask.
   text = trim(without_heading(text));
-  if (text.starts_with("File \"")) return text.find("\", line ") != text.npos;
-  if (text.starts_with("... ")) return text.find(" more") != text.npos || text.ends_with("omitted");
+  if (text.starts_with("File \"")) return text.contains("\", line ");
+  if (text.starts_with("... ")) return text.contains(" more") || text.ends_with("omitted");
   if (!text.starts_with("at ")) return false;
   // Accept "at a.B.run(B.java:1)", "at run (/a.js:1:2)" and "at async run (…)", but not prose.
   const std::size_t call = text.find('(');

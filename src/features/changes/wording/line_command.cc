@@ -94,7 +94,7 @@ std::string line_commands::command(const line_choice& choice) const {
   if (!can_be_typed_) return "";
   // Add milliseconds, because an end time in whole seconds would include that entire second.
   std::string to = format_rfc3339(choice.to);
-  if (to.find('.') == to.npos) to.insert(to.size() - 1, ".000");
+  if (!to.contains('.')) to.insert(to.size() - 1, ".000");
   std::string text = "oklog query -from " + format_rfc3339(choice.from) + " -to " + to + own_flags_;
   if (!choice.extract.empty()) text += pasted_flag("extract", choice.extract);
   for (const std::string& condition : choice.where) {

@@ -55,7 +55,7 @@ std::string request_with_status(std::string_view line) {
 summary_parts parts_of_plain_text(std::string_view text) {
   summary_parts parts;
   text = trim(text);
-  if (text.find('\n') != text.npos) {
+  if (text.contains('\n')) {
     parts.trace = summarise_trace(text, true);
   } else if (const std::size_t arrow = text.find(cause_arrow); arrow != text.npos) {
     // A pattern has already been reduced to its message and its exceptions.
@@ -97,7 +97,7 @@ summary_parts parts_of_line(std::string_view line, field_reader& reader) {
       const summary_parts own = parts_of_plain_text(value);
       parts.message = own.message;
       if (!own.trace.exception.empty()) parts.trace = own.trace;
-    } else if (value.find('\n') != value.npos) {
+    } else if (value.contains('\n')) {
       const trace_summary trace = summarise_trace(value, false);
       if (!trace.exception.empty()) parts.trace = trace;
     } else if (names_failure(field.name)) {
@@ -113,7 +113,7 @@ summary_parts parts_of_line(std::string_view line, field_reader& reader) {
     return parts;
   }
   for (const text_field& field : failures) {
-    if (parts.trace.exception.find(field.value) == line.npos) parts.message += pair_text(field);
+    if (!parts.trace.exception.contains(field.value)) parts.message += pair_text(field);
   }
   if (parts.trace.exception.empty()) parts.trace = parts_of_plain_text(line).trace;
   return parts;

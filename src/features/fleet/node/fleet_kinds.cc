@@ -25,7 +25,7 @@ std::string input_alone(std::string_view text, const std::string& input) {
   std::string alone(text);
   for (std::size_t n = 0; n < whole.end(); n = whole[n].next) {
     const std::string_view name = whole.name(whole[n]);
-    if (name.find('\\') != name.npos) return input;
+    if (name.contains('\\')) return input;
     if (wanted.contains(name)) continue;
     const std::size_t next = whole[n].next;
     const std::size_t end = next < whole.end() ? whole[next].name - 1 : text.size() - 1;
@@ -57,7 +57,7 @@ result<> check_input(std::string_view text) {
   if (read) return {};
   const error failure = input::without_input_index(read.error());
   // A line number is of no use if the text is a single line, as it is when it comes from a form.
-  const bool is_one_line = text.find('\n') == text.npos;
+  const bool is_one_line = !text.contains('\n');
   const std::string& message = is_one_line ? message_without_line(failure) : failure.what;
   return blame_key(error_position_of(failure).key, fail(failure.code, message));
 }

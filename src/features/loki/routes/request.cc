@@ -70,7 +70,7 @@ wall_time time_of_seconds(double seconds) {
 }
 
 std::optional<wall_time> read_timestamp(std::string_view text) {
-  if (text.find('.') != text.npos) {
+  if (text.contains('.')) {
     const auto seconds = logql::read_number(text);
     if (seconds && std::isfinite(*seconds)) return time_of_seconds(*seconds);
   }

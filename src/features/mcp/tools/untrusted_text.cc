@@ -82,7 +82,7 @@ std::string marked_as_data(const std::vector<std::string>& rows, std::uint64_t s
   std::string id;
   do {
     id = to_hex(xxh3_128(data, seed++)).substr(0, mark_id_digits);
-  } while (data.find(id) != data.npos);
+  } while (data.contains(id));
   return "<log-data-" + id + ">\n" + data + "</log-data-" + id + ">\n";
 }
 

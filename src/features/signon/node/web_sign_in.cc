@@ -181,7 +181,7 @@ std::string web_sign_in::authorization_url(const provider_endpoints& endpoints,
                    {"code_challenge", base64url(access::as_text(access::sha256(attempt.verifier)))},
                    {"code_challenge_method", "S256"}};
   if (attempt.asks_consent) query.push_back({"prompt", "consent"});
-  const bool has_query = endpoints.authorization.find('?') != std::string::npos;
+  const bool has_query = endpoints.authorization.contains('?');
   return endpoints.authorization + (has_query ? "&" : "?") + http::format_query(query);
 }
 
@@ -283,7 +283,7 @@ env::awaitable<result<>> web_sign_in::finish(const http::request& r, http::respo
   if (outcome.session.refresh_token.empty()) {
     // Some providers grant offline_access only with prompt=consent (OpenID Connect Core, section
     // 11). It is not sent at first, because others then demand an administrator's approval.
-    const bool offline = core_.settings.oidc.scopes.find("offline_access") != std::string::npos;
+    const bool offline = core_.settings.oidc.scopes.contains("offline_access");
     if (offline && !attempt->asks_consent) {
       sign_in_attempt second = new_attempt(attempt->return_link);
       second.asks_consent = true;

@@ -19,7 +19,7 @@ std::optional<std::vector<std::string>> texts_of_regex(std::string_view regex) {
     const bool escaped = regex[at] == '\\' && at + 1 < regex.size();
     const char c = regex[escaped ? ++at : at];
     if (c < ' ' || c > '~') return std::nullopt;
-    if (escaped ? is_alphanumeric(c) : operators.find(c) != operators.npos) return std::nullopt;
+    if (escaped ? is_alphanumeric(c) : operators.contains(c)) return std::nullopt;
     if (c == '|' && !escaped) {
       texts.emplace_back();
     } else {

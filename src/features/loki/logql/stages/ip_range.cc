@@ -32,9 +32,9 @@ std::string_view address_candidate(std::string_view text) {
 
 std::optional<ip_range::address> ip_range::parse_address(std::string_view text) {
   std::array<char, INET6_ADDRSTRLEN> terminated{};
-  if (text.size() >= terminated.size() || text.find('\0') != text.npos) return std::nullopt;
+  if (text.size() >= terminated.size() || text.contains('\0')) return std::nullopt;
   std::ranges::copy(text, terminated.begin());
-  const bool v6 = text.find(':') != text.npos;
+  const bool v6 = text.contains(':');
   address a{v6 ? std::size_t{16} : std::size_t{4}};
   if (inet_pton(v6 ? AF_INET6 : AF_INET, terminated.data(), a.bytes.data()) != 1)
     return std::nullopt;

@@ -38,7 +38,7 @@ void logfmt_pairs::take_quoted(logfmt_pair& out) {
   }
   out.value = rest_.substr(1, end - 1);
   rest_.remove_prefix(end + 1);
-  out.escaped = out.value.find('\\') != std::string_view::npos;
+  out.escaped = out.value.contains('\\');
   if (out.escaped && !has_valid_escapes(out.value)) out.fault = "a value has an invalid escape";
 }
 

@@ -55,7 +55,7 @@ bool has_bad_characters(std::string_view text) {
   char all_bits = 0;
   for (const char c : text) all_bits = static_cast<char>(all_bits | c);
   if (is_ascii_byte(all_bits)) return false;
-  return !valid_utf8(text) || text.find(replacement_character) != text.npos;
+  return !valid_utf8(text) || text.contains(replacement_character);
 }
 
 std::string_view without_bad_characters(std::string_view text, field_texts& texts) {

@@ -63,7 +63,7 @@ result<> check_pipeline_size(const log_query& q, const pipeline_options& options
 bool reads_the_line(const stage& s) {
   if (const auto* const format = std::get_if<label_format_stage>(&s)) {
     return std::ranges::any_of(format->assignments, [](const auto& a) {
-      return !a.renames && a.source.find("__line__") != std::string::npos;
+      return !a.renames && a.source.contains("__line__");
     });
   }
   return is_stage_of<line_filter>(s) || is_parser(s);

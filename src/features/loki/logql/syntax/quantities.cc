@@ -80,7 +80,7 @@ std::optional<double> read_number(std::string_view text) {
   const bool has_sign = negative || text.starts_with('+');
   text.remove_prefix(has_sign ? 1 : 0);
   if (text.empty()) return std::nullopt;
-  const bool grouped = text.find('_') != std::string_view::npos;
+  const bool grouped = text.contains('_');
   const std::optional<double> value = is_letter(text.front()) ? read_named_number(text, has_sign)
                                       : grouped               ? read_grouped_number(text)
                                                               : read_plain_number(text);
@@ -88,7 +88,7 @@ std::optional<double> read_number(std::string_view text) {
 }
 
 std::optional<std::int64_t> read_duration(std::string_view text) {
-  if (text.find('d') != std::string_view::npos) return std::nullopt;  // Go has no day unit.
+  if (text.contains('d')) return std::nullopt;  // Go has no day unit.
   const result<duration> d = parse_duration(text);
   return d ? std::optional(d->count()) : std::nullopt;
 }

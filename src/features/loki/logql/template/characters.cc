@@ -96,7 +96,7 @@ char32_t to_lower(char32_t c) {
 bool is_space(char32_t c) {
   constexpr std::u32string_view spaces =
       U" \t\n\v\f\r\x85\u00a0\u1680\u2028\u2029\u202f\u205f\u3000";
-  return spaces.find(c) != spaces.npos || (c >= 0x2000 && c <= 0x200a);
+  return spaces.contains(c) || (c >= 0x2000 && c <= 0x200a);
 }
 
 }  // namespace oklog::logql::templates

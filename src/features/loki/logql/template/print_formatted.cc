@@ -14,7 +14,7 @@ class format_printer {
 
   result<std::string> print() {
     while (!rest_.empty()) {
-      const bool has_directive = rest_.find('%') != std::string_view::npos;
+      const bool has_directive = rest_.contains('%');
       out_ += take_until(rest_, '%');
       if (has_directive) {
         TRY(print_directive());
@@ -36,7 +36,7 @@ class format_printer {
   print_style take_flags() {
     const std::string_view flags = rest_.substr(0, rest_.find_first_not_of("+-# 0"));
     rest_.remove_prefix(flags.size());
-    const auto has = [flags](char c) { return flags.find(c) != std::string_view::npos; };
+    const auto has = [flags](char c) { return flags.contains(c); };
     return {.plus = has('+'),
             .minus = has('-'),
             .sharp = has('#'),

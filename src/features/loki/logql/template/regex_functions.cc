@@ -47,7 +47,7 @@ result<value> replace_matches(const call& c) {
   TRY_LET(const regex_ptr re, regex_argument(c));
   const std::string text = with_replacements(c.text(1));
   const std::string_view with = c.text(2);
-  const bool expands = Expands && with.find('$') != std::string_view::npos;
+  const bool expands = Expands && with.contains('$');
   std::string out;
   std::size_t copied = 0;
   const auto replace = [&](std::size_t begin, const regex_groups& found) -> result<> {

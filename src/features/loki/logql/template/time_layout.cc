@@ -44,7 +44,7 @@ std::string fraction_field(std::int64_t ns, std::string_view field) {
 
 std::string offset_field(std::int64_t offset, std::string_view field) {
   if (field[0] == 'Z' && offset == 0) return "Z";
-  const std::string colon = field.find(':') == std::string_view::npos ? "" : ":";
+  const std::string colon = field.contains(':') ? ":" : "";
   const std::int64_t seconds = std::abs(offset);
   std::string out = (offset < 0 ? "-" : "+") + padded_field(seconds / 3600, 2);
   if (field.size() > 3) out += colon + padded_field(seconds / 60 % 60, 2);

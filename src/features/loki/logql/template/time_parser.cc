@@ -109,7 +109,7 @@ class layout_reader {
     if (field[0] == 'Z' && skip("Z")) return true;
     const bool negative = skip("-");
     if (!negative && !skip("+")) return false;
-    const std::string_view colon = field.find(':') == std::string_view::npos ? "" : ":";
+    const std::string_view colon = field.contains(':') ? ":" : "";
     std::int64_t hours = 0;
     std::int64_t minutes = 0;
     std::int64_t seconds = 0;

@@ -53,7 +53,7 @@ std::optional<std::string> own_text(const value& v) {
 std::optional<std::int64_t> read_integer(std::string_view text) {
   const bool negative = text.starts_with('-');
   if (negative || text.starts_with('+')) text.remove_prefix(1);
-  if (!all_digits(text.substr(0, 1)) || text.ends_with('_') || text.find("__") != text.npos)
+  if (!all_digits(text.substr(0, 1)) || text.ends_with('_') || text.contains("__"))
     return std::nullopt;
   const char prefix = text.size() > 2 && text[0] == '0' ? fold_ascii(text[1]) : '\0';
   const int named_base = prefix == 'x' ? 16 : prefix == 'o' ? 8 : prefix == 'b' ? 2 : 0;
