@@ -11,7 +11,7 @@ import unittest
 
 import member
 import oklog
-import yaml
+from debian_yaml import yaml
 from kube_server import TOOLS, KubeServer
 from manual import commands_test
 from packages.manifests_test import ABOVE, PARTS, RELEASED, TOP, Document, Pod, of_kind, ties_to_data, workloads

@@ -8,9 +8,10 @@ import unittest
 from typing import Any
 
 import oklog
+from debian_yaml import yaml
 from manual.commands_test import refusal
 from packages.container_test import IMAGE
-from packages.manifests_test import PARTS, TOP, yaml
+from packages.manifests_test import PARTS, TOP
 
 CONDA_FORGE = TOP / "build/compose/conda-forge/bin/docker-compose"
 DEBIAN = TOP / "build/compose/debian/usr"

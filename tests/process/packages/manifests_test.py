@@ -16,12 +16,8 @@ from typing import Any
 
 import member
 import oklog
+from debian_yaml import yaml
 from kube_server import make_certificate, write_account
-
-try:
-    import yaml  # Installed by `scripts/install-dependencies full`.
-except ImportError as why:
-    raise unittest.SkipTest("python3-yaml is not installed") from why
 
 TOP = pathlib.Path(__file__).resolve().parents[3]
 PARTS = TOP / "scripts/package.d"

@@ -5,8 +5,8 @@ import pathlib
 import unittest
 
 import oklog
-import yaml
 from configuration.custom_formats_test import SHOP, FormatsCase
+from debian_yaml import yaml
 
 WITHOUT_AMOUNT = SHOP.replace("{amount:number}", "{price:number}").replace("amount: ", "price: ")
 OTHER_LAYOUT = SHOP.replace("SHOPLOG", "STORELOG")
