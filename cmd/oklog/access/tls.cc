@@ -93,6 +93,7 @@ result<> write_pair(env::filesystem& fs, const std::string& stem, const env::tls
 result<env::tls_pair> read_pair(env::filesystem& fs, const std::string& stem) {
   env::tls_pair pair;
   TRY_LET(pair.cert, env::read_given_file(fs, stem + ".crt", pem_file_max));
+  if (pair.cert.empty()) return fail(errc::invalid, stem + ".crt is empty");
   TRY_LET(pair.key, env::read_given_file(fs, stem + ".key", pem_file_max));
   return pair;
 }

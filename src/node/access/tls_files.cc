@@ -19,6 +19,10 @@ bool same(const env::tls_texts& a, const env::tls_texts& b) {
   return a.cert == b.cert && a.key == b.key && a.ca == b.ca;
 }
 
+error empty_file(const std::string& path) {
+  return fail(errc::invalid, path + " is empty");
+}
+
 std::string day(wall_time t) {
   return format_rfc3339(t).substr(0, 10);
 }
@@ -59,7 +63,13 @@ result<env::tls_texts> tls_files::read() const {
 result<tls_files::found> tls_files::find() const {
   found f;
   TRY_LET(f.texts, read());
-  if (keys_ && same(f.texts, in_force_)) return f;
+  // A failed renewal can leave a file empty, which must not turn off TLS or peer authentication.
+  // A node can still start with an empty file, because its certificate may be issued later.
+  if (keys_) {
+    if (!options_.cert.empty() && f.texts.cert.empty()) return empty_file(options_.cert);
+    if (!options_.ca.empty() && f.texts.ca.empty()) return empty_file(options_.ca);
+    if (same(f.texts, in_force_)) return f;
+  }
   auto keys = env::read_tls_keys(f.texts);
   if (!keys) return with_context(names(), keys.error());
   f.keys = std::move(*keys);

@@ -1,6 +1,7 @@
 """Tests TLS with certificates from `oklog tls` and with third-party clients."""
 import json
 import os
+import pathlib
 import re
 import shutil
 import socket
@@ -131,6 +132,24 @@ class Tls(oklog.Case):
         n.process.send_signal(1)
         oklog.until(lambda: "the key does not match the certificate" in n.log(), "a complaint")
         self.assertEqual(self.served(n), after)
+
+    def test_a_node_keeps_its_certificate_and_authority_if_their_files_become_empty(self) -> None:
+        n = self.node(*self.flags, "-tls.ca", self.ca).start()
+        trusted = self.context()
+        for name in ("127.0.0.1.crt", "ca.crt"):
+            path, contents = pathlib.Path(self.dir, name), self.read(name)
+            path.write_bytes(b"")
+            n.process.send_signal(1)
+            oklog.until(lambda: f"{path} is empty".encode() in oklog.run("status", "-store", n.api).stdout, "a warning")
+            trusted.wrap_socket(oklog.connect(n.api), server_hostname="127.0.0.1").close()
+            path.write_bytes(contents)
+        self.assertNotIn("the TLS files have changed", n.log())
+
+    def test_the_tls_command_reports_an_empty_certificate_file(self) -> None:
+        pathlib.Path(self.dir, "127.0.0.1.crt").write_bytes(b"")
+        again = self.make("127.0.0.1")
+        self.assertEqual(again.returncode, 1, again.stdout)
+        self.assertIn(b"127.0.0.1.crt is empty", again.stderr)
 
     def test_a_node_without_a_certificate_refuses_tls_clients(self) -> None:
         n = self.node().start()
