@@ -8,7 +8,7 @@ function(oklog_headers kind)
     <unordered_map> <variant> <vector> <boost/system/result.hpp> <nlohmann/json.hpp> ${ARGN})
 endfunction()
 
-if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
   # A precompiled header can be used only by sources that are compiled with the same macros.
   target_link_libraries(oklog_flags INTERFACE oklog_asio)
   target_compile_options(oklog_flags INTERFACE -pthread)
