@@ -54,10 +54,10 @@ std::size_t end_of_nul_message(std::string_view text, std::size_t feed) {
 }  // namespace
 
 result<frame_cutter::piece> frame_cutter::next(std::string_view& bytes) {
-  if (given_) {
-    held_.clear();
+  if (given_ > 0) {
+    held_.erase(0, given_);
     if (held_.capacity() > kept_bytes_max) held_.shrink_to_fit();
-    given_ = false;
+    given_ = 0;
   }
   if (!held_.empty()) return complete(bytes);
   if (bytes.empty()) return piece();
@@ -80,12 +80,12 @@ result<frame_cutter::piece> frame_cutter::complete(std::string_view& bytes) {
     held_ += more;
     TRY_LET(const std::size_t size, rule_->measure(held_, before));
     const bool whole = size > 0 && size <= held_.size();
-    const std::size_t beyond = whole ? held_.size() - size : 0;
-    bytes.remove_prefix(more.size() - beyond);
+    // If the rule had to look ahead, the next frame may have begun in the bytes that were held.
+    if (whole) held_.resize(std::max(size, before));
+    bytes.remove_prefix(held_.size() - before);
     if (!whole) continue;
-    held_.resize(size);
-    given_ = true;
-    return piece(held_);
+    given_ = size;
+    return piece(std::string_view(held_).substr(0, size));
   }
   return piece();
 }

@@ -112,7 +112,7 @@ result<> syslog_stream::take_frames(std::string_view bytes, const sink& to) {
       // A line feed that other text follows may be part of a message, such as a stack trace.
       const bool ends_message = bytes.empty() || may_begin_frame(bytes);
       if (evidence_in(*frame) >= (ends_message ? overwhelming_evidence : enough_evidence)) {
-        switch_to_headers(std::string(*frame).append(bytes), to);
+        switch_to_headers(std::string(*frame).append(cutter_.held()).append(bytes), to);
         return {};
       }
       if (ends_message && may_begin_frame(*frame)) framing_ = framing::separators;

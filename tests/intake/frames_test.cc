@@ -105,4 +105,22 @@ TEST_CASE("frames: a GELF message ends with a NUL, or with a line feed outside i
                         {indented, "{\"a\":2}\n", compact, "<11>syslog\n", "... {\"a\":{}\n"});
 }
 
+TEST_CASE("frames: a read may end just after the first byte of the next message") {
+  using namespace std::string_view_literals;
+  syslog_frames rule;
+  frame_cutter cutter(rule);
+  std::vector<std::string> frames;
+  // Each read is preceded by an unrelated byte in its buffer.
+  for (const std::string_view buffer : {"?<13>a\0<13>b\n<"sv, "?13>c\n"sv}) {
+    std::string_view bytes = buffer.substr(1);
+    while (true) {
+      const auto frame = cutter.next(bytes);
+      REQUIRE(frame);
+      if (!*frame) break;
+      frames.emplace_back(**frame);
+    }
+  }
+  CHECK(frames == std::vector<std::string>{std::string("<13>a\0"sv), "<13>b\n", "<13>c\n"});
+}
+
 }  // namespace oklog::intake

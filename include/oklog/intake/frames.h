@@ -35,14 +35,14 @@ class frame_cutter {
   result<piece> next(std::string_view& bytes);
 
   // Returns the buffered start of an incomplete message.
-  std::string_view held() const { return given_ ? std::string_view() : held_; }
+  std::string_view held() const { return std::string_view(held_).substr(given_); }
 
  private:
   result<piece> complete(std::string_view& bytes);
 
   frame_rule* rule_;
   std::string held_;
-  bool given_ = false;  // True if the last call returned `held_`.
+  std::size_t given_ = 0;  // The number of bytes of `held_` that the last call returned.
 };
 
 // Implements RFC 6587, where a message is "LENGTH MESSAGE" or ends with a newline or NUL. The
