@@ -157,8 +157,9 @@ bool take_tag(std::string_view& text, syslog_message& m) {
     pid = behind.substr(1, close - 1);
     behind.remove_prefix(close + 1);
   }
-  const bool apart = behind.size() == 1 || behind.substr(1, 1) == " ";
-  if (!behind.starts_with(':') || (!apart && pid.empty())) return false;
+  if (!behind.starts_with(':')) return false;
+  const bool apart = behind.size() == 1 || behind[1] == ' ';
+  if (!apart && pid.empty()) return false;
   const std::string_view app = text.substr(0, end);
   if (level_of_usual_word(app) != line_level::none) return false;
   if (app.starts_with('\t') || (pid.empty() && is_of_stack_trace(app))) return false;
