@@ -2,6 +2,9 @@
 # with ASan and UBSan. For the real binary see process/CMakeLists.txt.
 # COST, here and elsewhere: seconds, of the long ones, which ctest begins first.
 if(OKLOG_UNIT_TESTS)
+  add_library(source_path STATIC source_path.cc)
+  target_compile_definitions(source_path PRIVATE OKLOG_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+
   oklog_test(base oklog_base)
   oklog_test(record oklog_record)
   oklog_test(access oklog_access)

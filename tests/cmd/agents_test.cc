@@ -8,6 +8,7 @@
 #include "cmd/oklog/agents/reach.h"
 #include "cmd/oklog/agents/table.h"
 #include "oklog/base/json.h"
+#include "source_path.h"
 
 using namespace oklog;
 using namespace oklog::cmd;
@@ -81,7 +82,7 @@ const document::version second{2, ulid::make(1, 1, 1)};
 TEST_CASE(
     "agents: the command line and the web UI make the same changes to the fleet configuration",
     "[cmd]") {
-  std::ifstream file(OKLOG_SOURCE_DIR "/tests/features/fleet/actions.json");
+  std::ifstream file(source_path("tests/features/fleet/actions.json"));
   const ordered_json all = ordered_json::parse(file);
   CHECK(all.size() > 10);
   for (const ordered_json& one : all) {

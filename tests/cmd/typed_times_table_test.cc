@@ -7,6 +7,7 @@
 
 #include "cmd/oklog/typed_time.h"
 #include "oklog/base/time.h"
+#include "source_path.h"
 
 using namespace oklog;
 using namespace oklog::cmd;
@@ -48,7 +49,7 @@ std::string one_way(const std::string& text) {
 TEST_CASE("times: the command line parses times in the same way as the web UI", "[cmd]") {
   ::setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1);
   ::tzset();
-  std::ifstream table(OKLOG_SOURCE_DIR "/tests/data/typed_times.txt");
+  std::ifstream table(source_path("tests/data/typed_times.txt"));
   int rows = 0;
   for (std::string line; std::getline(table, line);) {
     if (line.empty() || line.starts_with('#')) continue;

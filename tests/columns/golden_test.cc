@@ -8,6 +8,7 @@
 #include "columns/frames.h"
 #include "columns/free_text.h"
 #include "columns/lines.h"
+#include "source_path.h"
 
 using namespace oklog;
 using namespace oklog::test;
@@ -17,7 +18,7 @@ namespace {
 constexpr std::array golden_names{"types", "formats", "steps", "optional", "templates"};
 
 std::string golden_path(const std::string& name, const char* ending) {
-  return std::string(OKLOG_SOURCE_DIR) + "/tests/data/golden/columns-v1-" + name + ending;
+  return source_path("tests/data/golden/columns-v1-") + name + ending;
 }
 
 std::string golden_bytes(const std::string& name, const char* ending) {

@@ -6,6 +6,7 @@
 
 #include "oklog/base/bytes.h"
 #include "oklog/grep/decoders.h"
+#include "source_path.h"
 
 using namespace oklog;
 using namespace oklog::grep;
@@ -60,7 +61,7 @@ std::string skippable_frame(std::uint32_t magic, std::string_view payload) {
 
 std::string golden_bytes(const std::string& name) {
   std::stringstream bytes;
-  bytes << std::ifstream(OKLOG_SOURCE_DIR "/tests/data/golden/" + name, std::ios::binary).rdbuf();
+  bytes << std::ifstream(source_path("tests/data/golden/") + name, std::ios::binary).rdbuf();
   REQUIRE_FALSE(bytes.str().empty());
   return bytes.str();
 }

@@ -8,6 +8,7 @@
 #include "input/file/file_cutter.h"
 #include "oklog/base/prng.h"
 #include "oklog/base/text.h"
+#include "source_path.h"
 
 namespace oklog::input {
 namespace {
@@ -178,8 +179,7 @@ TEST_CASE("multiline: a new message ends a stack trace, even if the message is i
 TEST_CASE("multiline: each message of a real library is one record with its stack trace",
           "[input]") {
   int samples = 0;
-  for (const auto& file :
-       std::filesystem::directory_iterator(OKLOG_SOURCE_DIR "/tests/data/traces")) {
+  for (const auto& file : std::filesystem::directory_iterator(source_path("tests/data/traces"))) {
     if (file.path().extension() != ".txt") continue;
     ++samples;
     INFO(file.path());

@@ -8,12 +8,13 @@
 #include "oklog/base/json.h"
 #include "oklog/document/refusals.h"
 #include "oklog/loss/kinds.h"
+#include "source_path.h"
 
 namespace oklog::node_test {
 
 TEST_CASE("codes: tests/data/node_codes.json lists every message code with its English text",
           "[node]") {
-  std::ifstream file(OKLOG_SOURCE_DIR "/tests/data/node_codes.json");
+  std::ifstream file(source_path("tests/data/node_codes.json"));
   json ours;
   for (const api::notice_template& n : api::notice_templates)
     ours["notices"][std::string(n.code)] = n.full_text();

@@ -7,13 +7,14 @@
 #include "oklog/segment/filter_reader.h"
 #include "record/any_topic.h"
 #include "segment/samples.h"
+#include "source_path.h"
 
 using namespace oklog;
 using namespace oklog::test;
 
 namespace {
 
-const std::string golden = std::string(OKLOG_SOURCE_DIR) + "/tests/data/golden/";
+const std::string golden = source_path("tests/data/golden/");
 
 std::string load(const std::string& name) {
   std::ifstream in(golden + name, std::ios::binary);
@@ -221,7 +222,7 @@ TEST_CASE("golden: write the files that are missing", "[.golden]") {
 TEST_CASE("golden: the worked example of docs/dev/format.md is the file", "[segment]") {
   const std::string named = "tests/data/golden/";
   std::string bytes;  // of the file that the page named last
-  std::ifstream in(std::string(OKLOG_SOURCE_DIR) + "/docs/dev/format.md");
+  std::ifstream in(source_path("docs/dev/format.md"));
   std::size_t compared = 0;
   for (std::string line; std::getline(in, line);) {
     std::size_t at = line.find(named);

@@ -11,6 +11,7 @@
 #include "oklog/store/column_saving.h"
 #include "oklog/store/segment_rewrite.h"
 #include "oklog/store/select.h"
+#include "source_path.h"
 #include "store/store_world.h"
 #include "store/write/column_maker.h"
 
@@ -473,7 +474,7 @@ TEST_CASE("E9: an erasure removes a line's template from a template block", "[st
 TEST_CASE("golden: the golden columnar segment is readable, and its block filter finds every ID",
           "[store]") {
   std::ostringstream bytes;
-  bytes << std::ifstream(OKLOG_SOURCE_DIR "/tests/data/golden/v1-columns.store").rdbuf();
+  bytes << std::ifstream(source_path("tests/data/golden/v1-columns.store")).rdbuf();
   sim::disk disk;
   disk.plant_directory("/d");
   disk.plant_file("/d/x", bytes.str());
@@ -491,7 +492,7 @@ TEST_CASE("golden: the golden columnar segment is readable, and its block filter
 TEST_CASE("golden: the golden columnar segment is generated", "[.golden]") {
   columnar_store store;
   store.take(joined(requests(1, 300), prose(400, 2)));
-  const std::string path = OKLOG_SOURCE_DIR "/tests/data/golden/v1-columns.store";
+  const std::string path = source_path("tests/data/golden/v1-columns.store");
   REQUIRE_FALSE(std::ifstream(path));
   std::ofstream(path, std::ios::binary)
       << *store.disk.contents(store.log().live().front()->file->path);

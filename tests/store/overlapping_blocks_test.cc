@@ -15,6 +15,7 @@
 #include "oklog/store/partition_file.h"
 #include "oklog/store/segment_rewrite.h"
 #include "segment/footer.h"
+#include "source_path.h"
 #include "store/asked_records.h"
 #include "store/scan/kept_shapes.h"
 #include "store/scan/shape_sieve.h"
@@ -22,7 +23,7 @@
 namespace oklog::test::overlapping {
 namespace {
 
-constexpr const char* golden_services = OKLOG_SOURCE_DIR "/tests/data/golden/v1-services.store";
+const std::string golden_services = source_path("tests/data/golden/v1-services.store");
 
 record_key key_of_plain(const plain_record& r) {
   return oklog::key_of({r.id, r.topic, r.text, false});

@@ -7,7 +7,6 @@ list(TRANSFORM unit_tests REPLACE ".+" "${CMAKE_SOURCE_DIR}/tests/\\0_test.cc")
 add_executable(threads_test ${unit_tests})
 target_link_libraries(threads_test PRIVATE Catch2::Catch2WithMain oklog_store oklog_sim)
 target_include_directories(threads_test PRIVATE ${CMAKE_SOURCE_DIR}/tests ${CMAKE_SOURCE_DIR}/src)
-target_compile_definitions(threads_test PRIVATE OKLOG_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 set_target_properties(threads_test PROPERTIES UNITY_BUILD OFF)
 oklog_add_test(tsan.pools TIER long COMMAND ${fail_on_races} $<TARGET_FILE:threads_test> PROPERTIES PROCESSORS 2)
 

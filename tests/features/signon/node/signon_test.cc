@@ -11,6 +11,7 @@
 #include "oklog/base/base64.h"
 #include "oklog/base/json.h"
 #include "oklog/http/server.h"
+#include "source_path.h"
 
 namespace oklog::signon_test {
 namespace {
@@ -23,7 +24,7 @@ const node::oidc_options local_issuer{
 const wall_time tokens_end = from_unix_ms(2'000'000'000'000);
 
 json signed_sample(const char* name) {
-  return json::parse(std::ifstream(OKLOG_SOURCE_DIR "/tests/data/signed_tokens.json"))[name];
+  return json::parse(std::ifstream(source_path("tests/data/signed_tokens.json")))[name];
 }
 
 std::string jwks_of(const char* name) {
