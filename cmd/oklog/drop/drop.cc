@@ -164,7 +164,10 @@ std::optional<int> check_drop_usage(const flags& f, const drop_options& o) {
   std::vector<std::string> of_add = typed_question_flags(f);
   of_add.insert(of_add.end(), {"keep", "by", "above", "dry-run", "yes", "anyway"});
   for (const std::string& name : of_add) {
-    if (action != "add" && f.typed(name)) return f.wrong(name, "applies only to `oklog drop add`");
+    if (action == "add" || !f.typed(name)) continue;
+    return f.wrong(name,
+                   "applies only to `oklog drop add`. Give the new rule a name, as in "
+                   "`oklog drop add NAME -search level=debug`");
   }
   // Reject empty values, so that an unset shell variable cannot broaden the rule.
   for (const auto& [name, value] : {std::pair{"keep", o.keep}, {"above", o.above}}) {

@@ -352,7 +352,7 @@ void declare(flags& f, query_options& o) {
   declare_table(f, o.table);
   f.add("A", o.after, "show N lines after each match");
   f.add("B", o.before, "show N lines before each match");
-  f.add("C", o.around, "show N lines before and after each match");
+  f.add("C", o.around, "show N lines before and after each match, up to 5 minutes away from it");
   f.add("context", o.context,
         "where -A, -B and -C get context lines from: stream (the same stream as the match) or all");
   f.add("m", o.first, "stop after N matches");

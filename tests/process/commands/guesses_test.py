@@ -54,6 +54,11 @@ class Guesses(oklog.Case):
                                  ("query -max 10", "-m N"), ("query -host web", "-where host=NAME"),
                                  ("erase -q x -since 1h -yes", "not defined: -since; did you mean -from?"),
                                  ("drop add noise -level debug", "not defined: -level"),
+                                 ("drop -search level=debug", "`oklog drop add NAME -search level=debug`"),
+                                 ("alert add a -q x -less-than 1", "use -fewer-than for a number of lines"),
+                                 ("alert add a -q x -threshold 5", "use -more-than for a number of lines"),
+                                 ("alert add a -q x -window 5m", "did you mean -over?"),
+                                 ("alert add a -q x -webhook x", "did you mean -notify?"),
                                  ("alert add a -grep x -more-than 0", "not defined: -grep")):
             with self.subTest(command):
                 code, out, err = self.attempt(command)
