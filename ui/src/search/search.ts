@@ -164,7 +164,8 @@ export function fromAddress(queryString: string, now = Date.now()): FromAddress 
     s.window = "absolute";
     s.from = typedTime(withSign(p.get("from") ?? ""), false, now);
     s.to = endOf(p.get("to") ?? "", s.from, now);
-    if (s.to === "now") s.to = "";
+    // A new alert's link ends in the future, which a chart would show as if the problem had stopped.
+    if (s.to === "now" || (s.alert && Date.parse(s.to) > now)) s.to = "";
   } else if (window !== null) {
     const known = windows.join(", ");
     if ((windows as readonly string[]).includes(window)) s.window = window as Window;

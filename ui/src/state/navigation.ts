@@ -15,11 +15,17 @@ export function closePanel(): void {
   panel.value = undefined;
 }
 
-// On a phone, the details of a line cover the list, so Back closes them like a dialog. While they are open, this holds
-// the function that closes them.
-export const closeCoveringLine = signal<(() => void) | undefined>(undefined);
+// On a phone, a line's details and an alert's prompts cover the list, so Back closes them like dialogs. This holds the
+// functions that close the open ones, with the newest last.
+const overlays = signal<readonly (() => void)[]>([]);
 
-type Layer = Panel | "line";
+// Makes Back call `close`. Returns the function to call when the overlay has been closed in any other way.
+export function closeOnBack(close: () => void): () => void {
+  overlays.value = [...overlays.peek(), close];
+  return () => void (overlays.value = overlays.peek().filter((other) => other !== close));
+}
+
+type Layer = Panel | "overlay";
 
 const agentsHash = "#agents"; // This is the only dialog that a link can open by its name.
 
@@ -60,7 +66,7 @@ function write(method: "pushState" | "replaceState", dialog?: Layer): void {
 
 function updateHistory(): void {
   if (isLeavingDialog) return;
-  const dialog = panel.peek() ?? (closeCoveringLine.peek() && "line");
+  const dialog = panel.peek() ?? (overlays.peek()[0] && "overlay");
   if (beneathDialog !== undefined && !needsEntry) {
     isLeavingDialog = !dialog;
     return dialog ? write("replaceState", dialog) : history.back();
@@ -83,10 +89,11 @@ function readEntry(dialog: Layer | undefined): void {
 
 function showLayer(layer: Layer | undefined): void {
   if (!layer && !panel.peek()) {
-    closeCoveringLine.peek()?.();
-    closeCoveringLine.value = undefined;
+    const close = overlays.peek().at(-1);
+    overlays.value = overlays.peek().slice(0, -1);
+    close?.();
   }
-  panel.value = layer === "line" ? undefined : layer;
+  panel.value = layer === "overlay" ? undefined : layer;
 }
 
 // Calls `showPage` now, and whenever Back or Forward leads to another page.
@@ -108,7 +115,7 @@ export function startNavigation(showPage: () => void): void {
   });
   effect(() => {
     if (panel.value) rememberOpener();
-    void closeCoveringLine.value;
+    void overlays.value;
     queueMicrotask(updateHistory); // A caller that closes a dialog may start a search next.
   });
 }

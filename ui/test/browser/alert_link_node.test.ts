@@ -117,6 +117,10 @@ for (const [posture, screen] of Object.entries({ upright, sideways })) {
     await w.screenshot(`alert-link-${posture}`);
 
     await press(w, "Mute");
+    await w.page.waitForFunction(() => (history.state as { dialog?: string }).dialog);
+    await w.page.goBack();
+    await w.page.locator("#alert fieldset").waitFor({ state: "detached" });
+    await press(w, "Mute");
     for (const target of await w.page.locator("#alert :is(button, label)").all()) {
       const { x, y, width, height } = (await target.boundingBox())!;
       assert.ok(width >= 44 && height >= 44, `${await target.textContent()} is large enough to tap`);
@@ -137,7 +141,7 @@ for (const [posture, screen] of Object.entries({ upright, sideways })) {
     assert.doesNotMatch((await states.jsonValue()).join(), /Resolved/);
     await w.screenshot(`alert-link-${posture}-muted`);
 
-    await press(w, "Extend to now");
+    await press(w, "Refresh"); // The link's range has not ended yet, so it is shown only until now.
     await w.page.waitForURL((url) => !url.searchParams.has("to"));
     await w.page.reload();
     await w.text("#alert", /^error-rate · till <b>&üStill firing/);
@@ -230,6 +234,11 @@ test("alert link: the link of a resolved alert or a removed rule still shows its
   await push("db", ["blip"]);
   const w = await open(await linkOf("blip", undefined, "resolved"));
   await w.text("#alert", /^blipResolved\. This alert is no longer firing\./);
+  const ended = new URL(w.page.url());
+  ended.searchParams.set("to", new Date(Date.now() - 1).toISOString());
+  await w.page.goto(ended.href);
+  await press(w, "Extend to now");
+  await w.page.waitForURL((url) => !url.searchParams.has("to"));
   await alert("remove", "blip");
   await w.text("#alert", /^blipThis rule has been removed\./);
   await w.page.goto(await linkOf("blip"));

@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Line } from "../../state/lines.ts";
-import { closeCoveringLine } from "../../state/navigation.ts";
+import { closeOnBack } from "../../state/navigation.ts";
 import type { Reading } from "../../state/reading.ts";
 import { narrow } from "../../state/settings.ts";
 import { t } from "../../words/words.ts";
@@ -24,10 +24,7 @@ export function LinePanel({ line, rows, reading }: { line: Line; rows: Rows; rea
   useLayoutEffect(keepFocus, [line]);
   useLayoutEffect(() => () => queueMicrotask(keepFocus), []);
   const close = () => (reading.opened.value = undefined);
-  useLayoutEffect(() => {
-    closeCoveringLine.value = narrow.value ? close : undefined;
-    return () => void (closeCoveringLine.value = undefined);
-  }, [narrow.value, reading]);
+  useLayoutEffect(() => (narrow.value ? closeOnBack(close) : undefined), [narrow.value, reading]);
   useChange(() => narrow.value && close(), [rows.results.search.columns]); // The panel would hide the new column.
   const around = reading.around.value.get(reading.active.value!);
   const icon = (sign: string, name: string, act: () => unknown) => <Button class="icon" aria-label={name} title={name} onClick={act}>{sign}</Button>;

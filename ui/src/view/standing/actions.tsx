@@ -1,15 +1,16 @@
 // Renders the buttons that mute, test, pause, edit or remove an alert rule or a managed output.
 
 import type { ComponentChildren, JSX } from "preact";
-import { useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { SaveResult } from "../../node/documents.ts";
 import { text } from "../../node/json.ts";
 import { said } from "../../node/said.ts";
 import type { DocumentVersion, Hold, Standing } from "../../node/standing.ts";
 import { mute, pause, resume, sendTest, unmute, type Delivery } from "../../state/alert_controls.ts";
 import { removeStanding } from "../../state/changes.ts";
-import { panel } from "../../state/navigation.ts";
+import { closeOnBack, panel } from "../../state/navigation.ts";
 import { editStanding, place } from "../../state/place.ts";
+import { compact } from "../../state/settings.ts";
 import { LineText } from "../../text/line_view.tsx";
 import { t } from "../../words/words.ts";
 import { Button, ErrorText, Form } from "../controls.tsx";
@@ -52,6 +53,8 @@ export function RuleActions({ seen, status, value, children }: RuleActionsProps)
     form.current?.querySelector("button")?.focus();
     setPrompt(undefined);
   };
+  const isOverlay = prompt !== undefined && !!children && compact.value;
+  useLayoutEffect(() => (isOverlay ? closeOnBack(closePrompt) : undefined), [isOverlay]);
   const run = async (action: Action) => {
     if (isRunning.current) return;
     isRunning.current = true;
