@@ -12,6 +12,7 @@ import socket
 import subprocess
 import time
 import urllib.parse
+import urllib.request
 from collections.abc import Callable
 
 import cluster
@@ -132,6 +133,9 @@ class Side:
             report.progress(state)
             time.sleep(POLL_EVERY)
 
+    def flush(self) -> None:
+        """oklog needs no request to make lines searchable."""
+
     def restart(self) -> None:
         for node in self.nodes:
             node.restart()
@@ -198,6 +202,10 @@ class Victoria(Side):
 
     def wait_for_compaction(self, name: str) -> None:
         """VictoriaLogs merges without a delay, so it has finished as soon as it is idle."""
+
+    def flush(self) -> None:
+        """Makes the buffered lines searchable. Recent versions refuse a GET request."""
+        urllib.request.urlopen(f"http://{self.nodes[0].at['api']}/internal/force_flush", b"", timeout=600).close()
 
     def lines(self) -> int:
         return int(json.loads(self.get("/select/logsql/query?query=" + urllib.parse.quote("* | stats count() n")))["n"])

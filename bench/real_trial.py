@@ -143,7 +143,7 @@ class Trial:
         for node in self.stores:
             node.settle()
         if PEER in sides:
-            sides[PEER].get("/internal/force_flush")  # This makes the buffered lines searchable.
+            sides[PEER].flush()
         self.stored_at = time.monotonic()
 
     def measure(self, row: str, figure: Callable[[Side], float]) -> None:
