@@ -669,10 +669,17 @@ std::uint64_t lost_segments::begin_ms() const {
 std::string lost_segments::sentence() const {
   if (unsure_) return "the quarantine directory of its ingest queue cannot be listed";
   if (aside_.empty()) return "";
+  const bool all_in_quarantine =
+      std::ranges::all_of(aside_, [](const auto& s) { return s.second; });
+  const char* const remedy =
+      all_in_quarantine
+          ? ""
+          : ". If a disk error occurred at startup, restart the node once the disk works";
   return (count() == 1 ? "1 segment in its ingest queue is"
                        : std::to_string(count()) + " segments in its ingest queue are") +
          " damaged or unreadable. Check the node's log and the quarantine/ directory in "
-         "-ingest.path";
+         "-ingest.path" +
+         remedy;
 }
 
 // ingest_log: small blocks of what waits for long become large ones.

@@ -263,6 +263,21 @@ TEST_CASE("recovery: one that cannot be written to does not stop the start, and 
   }
 }
 
+TEST_CASE("recovery: a file that cannot be synced at startup is recovered by the advised restart",
+          "[ingest]") {
+  sim::disk disk;
+  leave_active(disk);
+  harness h(disk);
+  disk.fail_syncs(true);
+  REQUIRE(h.open());
+  CHECK(h.seen().empty());
+  CHECK(h.log->lost().sentence().contains("restart the node once the disk works"));
+  disk.fail_syncs(false);
+  REQUIRE(h.open());
+  CHECK(h.log->lost().none());
+  CHECK_FALSE(h.seen().empty());
+}
+
 TEST_CASE("recovery: a copy that packs small blocks counts from its trailer on", "[ingest]") {
   sim::disk disk;
   ingest_config config;

@@ -12,6 +12,8 @@ using namespace std::chrono_literals;
 
 constexpr duration reply_wait = 20s;
 
+constexpr duration stuck_queue_patience = std::chrono::minutes(3);
+
 std::string label(std::size_t node) {
   return "n" + std::to_string(node);
 }
@@ -66,6 +68,7 @@ env::awaitable<void> quiet::look_for_ever(duration every) {
 void quiet::begin_again() {
   at_rest_ = true;
   reached_ = false;
+  queued_since_.clear();
   ++looks_;
 }
 
@@ -99,6 +102,7 @@ env::awaitable<std::string> quiet::look() {
   disks_.take_damaged_away();
   co_await tell_to_forget();
   co_await tell_to_drain();
+  co_await restart_if_advised();
   // What costs nobody a request comes first: it is what takes longest to be well.
   std::string found = look_at_disks();
   if (found.empty()) found = co_await look_at_members();
@@ -129,6 +133,22 @@ env::awaitable<void> quiet::tell_to_forget() {
       const reply r = co_await nodes_.ask(http::method::post, nodes_.url(i, target), reply_wait);
       if (r.status == 200 || r.status == 404) forgotten_.insert({i, id});
     }
+  }
+}
+
+// A queue file that a disk error kept from being opened waits for the node's next start. The
+// operator restarts a node only if its queue has been stuck for a while and its status advises a
+// restart.
+env::awaitable<void> quiet::restart_if_advised() {
+  for (const std::size_t i : present()) {
+    if (disks_.unconsumed(i) == 0) queued_since_.erase(i);
+    const duration since = queued_since_.try_emplace(i, world_.elapsed()).first->second;
+    if (world_.elapsed() - since < stuck_queue_patience || !nodes_.serves(i)) continue;
+    queued_since_.erase(i);
+    const reply r = co_await nodes_.ask(http::method::get, nodes_.url(i, "/-/status"), reply_wait);
+    if (!r.body.contains("restart the node once the disk works")) continue;
+    nodes_.stop(i);
+    nodes_.start(i);
   }
 }
 

@@ -55,6 +55,7 @@ class quiet {
   env::awaitable<std::string> look_at_answers();
   env::awaitable<void> tell_to_forget();
   env::awaitable<void> tell_to_drain();
+  env::awaitable<void> restart_if_advised();
   std::string compare(const std::vector<store_catalogue>& all) const;
   std::vector<std::size_t> present() const;
 
@@ -69,6 +70,7 @@ class quiet {
   std::set<std::pair<std::size_t, std::string>> forgotten_;  // by whom
   std::map<std::size_t, bool> to_drain_;                     // or to stay, who has not heard it
   std::optional<std::size_t> drains_;
+  std::map<std::size_t, duration> queued_since_;  // When each node's queue was last seen empty.
   bool at_rest_ = false;  // asked whether it is quiet, not only whether all know each other
   bool bucket_away_ = false;
   bool all_due_ = false;
