@@ -192,7 +192,9 @@ field_name grouping_field_of(const terms& what) {
 }
 
 rule with_terms(rule before, terms what, std::string author, std::uint64_t now_ms) {
-  if (before.current() != nullptr && before.current()->what == what) return before;
+  const period* const current = before.current();
+  if (current != nullptr && current->what == what && !current->is_dated_ahead(now_ms))
+    return before;
   rule r = removed(std::move(before), now_ms);
   const std::uint64_t free_ms = r.periods.empty() ? 0 : r.periods.back().to_ms;
   r.periods.push_back(
@@ -202,7 +204,12 @@ rule with_terms(rule before, terms what, std::string author, std::uint64_t now_m
 }
 
 rule removed(rule before, std::uint64_t now_ms) {
-  if (before.current() != nullptr) {
+  if (!before.periods.empty() && before.periods.back().is_dated_ahead(now_ms)) {
+    for (period& p : before.periods) {
+      p.from_ms = std::min(p.from_ms, now_ms + lead_ms);
+      p.to_ms = std::min(p.to_ms, now_ms + lead_ms);
+    }
+  } else if (before.current() != nullptr) {
     period& last = before.periods.back();
     last.to_ms = std::max(last.from_ms, now_ms + lead_ms);
   }

@@ -24,6 +24,8 @@ inline constexpr std::size_t rule_list_bytes_max = std::size_t{16} * 1024;
 inline constexpr std::uint32_t million = 1'000'000;
 // A rule change takes effect after this delay, so that all ingesters receive it first.
 inline constexpr std::uint64_t lead_ms = 2000;
+// A change whose time is further ahead than this was made through a node with a wrong clock.
+inline constexpr std::uint64_t clock_error_max_ms = 600'000;
 inline constexpr std::uint64_t open_end = ulid::ms_max;
 
 // Specifies which lines a rule drops.
@@ -63,6 +65,10 @@ struct period {
   friend bool operator==(const period&, const period&) = default;
 
   bool has(std::uint64_t ms) const { return from_ms <= ms && ms < to_ms; }
+  // Returns true if a node whose clock was far ahead began or ended this period.
+  bool is_dated_ahead(std::uint64_t now_ms) const {
+    return (to_ms == open_end ? from_ms : to_ms) > now_ms + clock_error_max_ms;
+  }
 };
 
 struct rule {
@@ -102,6 +108,7 @@ parameters further_parameters(const terms& what);
 
 // Returns the rule with `what` as its current settings, or unchanged if it already has them.
 rule with_terms(rule before, terms what, std::string author, std::uint64_t now_ms);
+// Ends the current period. If the last period is dated ahead, all periods end now at the latest.
 rule removed(rule before, std::uint64_t now_ms);
 // Widens a trace so that it covers the time range and topics of `more`.
 void widen(period& trace, const period& more);

@@ -256,8 +256,8 @@ env::awaitable<result<wall_time>> drop_handlers::write(const http::request& by, 
       if (!what->formats.empty()) what->reading = field_rules;
     }
     rule = drop::with_terms(std::move(rule), *what, std::move(author), now_ms);
-  } else if (rule.current() != nullptr) {
-    rule = drop::removed(std::move(rule), now_ms);
+  } else if (drop::rule ended = drop::removed(rule, now_ms); ended != rule) {
+    rule = std::move(ended);
   } else {
     co_return fail(errc::not_found, "there is no drop rule called " + excerpt(name));
   }

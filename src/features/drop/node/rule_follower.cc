@@ -151,8 +151,29 @@ void rule_follower::read_rules() {
     }
     rules_[name] = std::move(*read);
   }
-  dropper_.follow(rules_);
+  follow_rules();
   traces_due_ = true;
+}
+
+// A rule that was removed through a node whose clock was far ahead must not go on dropping lines
+// until that time (rule K36).
+void rule_follower::follow_rules() {
+  const std::uint64_t now = now_ms();
+  drop::rules followed = rules_;
+  last_end_ms_ = 0;
+  for (auto& [name, r] : followed) {
+    std::erase_if(r.periods, [now](const drop::period& p) {
+      return p.to_ms != drop::open_end && p.is_dated_ahead(now);
+    });
+    for (const drop::period& p : r.periods) {
+      if (p.to_ms != drop::open_end) last_end_ms_ = std::max(last_end_ms_, p.to_ms);
+    }
+  }
+  dropper_.follow(followed);
+}
+
+std::uint64_t rule_follower::now_ms() const {
+  return static_cast<std::uint64_t>(unix_ms(core_.common_time.clock.now()));
 }
 
 env::awaitable<void> rule_follower::run() {
@@ -167,6 +188,8 @@ env::awaitable<void> rule_follower::run() {
     stopped = co_await env::is_cancelled();
     if (rules().empty()) continue;
     if (!stopped) {
+      // This node's own clock may have been the wrong one.
+      if (last_end_ms_ > now_ms() + drop::clock_error_max_ms) follow_rules();
       note_informed();
       write_markers();
       co_await report_traces();
@@ -193,9 +216,7 @@ void rule_follower::note_informed() {
       all = false;
     }
   }
-  if (all && book_.agreed_ms == drop::open_end) {
-    book_.agreed_ms = static_cast<std::uint64_t>(unix_ms(core_.common_time.clock.now()));
-  }
+  if (all && book_.agreed_ms == drop::open_end) book_.agreed_ms = now_ms();
 }
 
 void rule_follower::write_markers() {

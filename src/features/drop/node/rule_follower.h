@@ -31,6 +31,8 @@ class rule_follower final : private ingest::line_screen {
   void add_metrics();
   void refresh();
   void read_rules();
+  void follow_rules();
+  std::uint64_t now_ms() const;
   env::awaitable<void> run();
   void note_informed();
   void write_markers();
@@ -50,6 +52,7 @@ class rule_follower final : private ingest::line_screen {
   std::map<std::string, drop::taken> reported_;  // The counts that the loss log has, by rule.
   seldom save_failures_;
   drop::dropper dropper_;
+  std::uint64_t last_end_ms_ = 0;  // The latest end among the past periods that the dropper has.
   bool marking_ = false;  // True while writing gap markers, which must not be dropped.
   drop::topic_bytes topics_;
   std::map<std::string, boot_time> capped_at_;  // When each rule last hit its rate limit.

@@ -92,6 +92,30 @@ TEST_CASE(
   CHECK(c.get(0, "/store/query?format=raw") == "noise 1\n");
 }
 
+TEST_CASE("K36: a drop rule that is removed while a clock is far ahead stops dropping lines",
+          "[node]") {
+  dropping_nodes c(1);
+  c.begin_with_rule();
+  c.host(0).step_wall_clock(5h);
+  REQUIRE(c.world.run(c.change(http::method::del, "")) == 200);
+  c.host(0).step_wall_clock(-5h);
+  c.world.run_for(10s);
+  REQUIRE(c.send(0, "noise 1\n"));
+  CHECK(c.get(0, "/store/query?format=raw") == "noise 1\n");
+
+  SECTION("removing the rule again corrects its end") {
+    REQUIRE(c.world.run(c.change(http::method::del, "")) == 200);
+    c.world.run_for(10s);
+    CHECK_FALSE(c.says(0, "/store/query?summary=1&from=5s", "quiet"));
+    CHECK(c.world.run(c.change(http::method::del, "")) == 404);
+  }
+  SECTION("a new rule with the same name takes effect at once") {
+    REQUIRE(c.world.run(c.change(http::method::put, "&search=noise")) == 200);
+    REQUIRE(c.send(0, "noise 2\n"));
+    CHECK(c.get(0, "/store/query?format=raw") == "noise 1\n");
+  }
+}
+
 TEST_CASE("K59: a rule that depends on log formats is rejected until all nodes support them",
           "[node]") {
   dropping_nodes c(2);
