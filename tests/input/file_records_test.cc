@@ -85,8 +85,8 @@ const std::string python_trace =
 std::vector<std::string> logged_traces() {
   return {
       java_trace,
-      ("java.sql.SQLException: two\nlines\n\tat a.B(B.java:1)\nCaused by: java.io.IOException: "
-       "also\ntwo\n\tat a.C(C.java:2)\n\t... 3 more"),
+      std::string("java.sql.SQLException: two\nlines\n\tat a.B(B.java:1)\nCaused by: "
+                  "java.io.IOException: also\ntwo\n\tat a.C(C.java:2)\n\t... 3 more"),
       "MyException: no card\n   at Shop.Pay()",
       "System.InvalidOperationException: no\n   at Shop.Pay() in /src/Pay.cs:line 3",
       python_trace,
