@@ -106,8 +106,9 @@ duration batch_sender::rest_max() const {
 env::awaitable<void> batch_sender::complete(duration limit) {
   begun_ = false;
   spare_ = batch();
+  const boot_time attempted = env_.clock.boot();
   auto done = co_await env::with_timeout(env_.loop, limit, "completing the output", to_.finish());
-  if (!done) note_failure(done.error());
+  if (!done) note_failure(done.error(), attempted);
   completed_ = std::move(done);
   completion_wanted_ = false;
   news_.notify();
@@ -248,7 +249,7 @@ env::awaitable<bool> batch_sender::give_once(numbered_batch& what) {
     if (!taken) {
       if (taken.error().code == errc::cancelled) co_return false;
       if (taken.error().code == errc::timeout) shrink_requests(count, env_.clock.boot() - sent);
-      note_failure(taken.error());
+      note_failure(taken.error(), sent);
       failed_min_ = records.min();
       failed_max_ = records.max();
       failed_erased_ = erased;
@@ -298,8 +299,9 @@ env::awaitable<void> batch_sender::keep_refused(const batch& from,
   if (!kept) env_.log.error("cannot save the rejected lines", {{"err", kept.error().what}});
 }
 
-void batch_sender::note_failure(const error& e) {
+void batch_sender::note_failure(const error& e, boot_time attempted) {
   ++state_.failures;
+  if (!state_.trouble) state_.trouble_since = std::max(attempted, last_taken_);
   state_.trouble = e;
   state_.last_error = e.what;
   failed_min_ = failed_max_ = ulid();

@@ -46,6 +46,7 @@ struct batch_sender_state {
   std::size_t waiting_bytes = 0;
   std::uint64_t failures = 0;    // The number of failed attempts.
   std::optional<error> trouble;  // Unset while the destination is healthy.
+  boot_time trouble_since;       // When the first attempt that caused `trouble` began.
   std::string last_error;        // Kept after the destination recovers.
   boot_time last_error_at;
 };
@@ -103,7 +104,7 @@ class batch_sender {
   void drop_erased(batch& records);
   std::size_t count_erased(const ulid& min, const ulid& max) const;
   env::awaitable<void> keep_refused(const batch& from, std::vector<refused_record> which);
-  void note_failure(const error& e);
+  void note_failure(const error& e, boot_time attempted);
   void note_taken(const batch& records);
 
   env::environment env_;

@@ -206,6 +206,7 @@ void job_runner::look() {
   const bool moved = s.given > given_ || s.refused > refused_;
   const bool failing = s.state == "retrying" || s.state == "waiting" || s.state == "undelivered";
   if (moved || !failing) last_progress_ = env_.clock.boot();
+  if (const auto since = job_->failing_since()) last_progress_ = std::min(last_progress_, *since);
   given_ = s.given;
   refused_ = s.refused;
 }

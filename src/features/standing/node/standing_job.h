@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 
 #include "features/standing/node/state_journal.h"
 #include "features/standing/standing_api.h"
@@ -26,6 +27,9 @@ class standing_job {
   // The scheduler calls this before run() if the previous job ended because the clock jumped.
   virtual void note_clock_step(duration /*step*/) {}
   virtual api::standing_status status() const = 0;
+  // If the job is failing, returns when its first failed attempt began. A request that times out
+  // has stalled the job for a long time before status() shows the failure.
+  virtual std::optional<boot_time> failing_since() const { return std::nullopt; }
 };
 
 // Creates a job from a document that has passed validation. `journal` must outlive the job.

@@ -37,6 +37,7 @@ class transfer_job final : public standing_job {
   env::awaitable<void> run() override;
   void stop() override;
   api::standing_status status() const override;
+  std::optional<boot_time> failing_since() const override;
 
  private:
   env::awaitable<result<>> find_list();
@@ -113,6 +114,11 @@ void transfer_job::note(const error& e) {
   failed_ = e;
   failed_at_ = env_.clock.boot();
   env_.log.error("cannot start a managed output; retrying", {{"name", name_}, {"err", e.what}});
+}
+
+std::optional<boot_time> transfer_job::failing_since() const {
+  if (!loop_ || !loop_->given().trouble) return std::nullopt;
+  return loop_->given().trouble_since;
 }
 
 api::standing_status transfer_job::status() const {
