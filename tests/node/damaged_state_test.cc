@@ -67,6 +67,27 @@ TEST_CASE("damaged state: a missing roster is a problem only in a cluster", "[no
   CHECK_FALSE(warns(c, 0, "roster.json was damaged"));
 }
 
+TEST_CASE("damaged state: a store that restarts before its roster is replaced keeps its ID",
+          "[node]") {
+  whole_nodes c(2);
+  settle(c);
+  c.world.run_for(10min);
+  const std::string id = c.id(0);
+  for (const std::size_t node : {1U, 0U}) REQUIRE(c.stop(node) == 0);
+  REQUIRE(c.host(0).disk().remove(roster_path));
+  REQUIRE(c.start(0));
+  c.world.run_for(2s);
+  REQUIRE(c.stop(0) == 0);
+  REQUIRE(c.start(1));
+  REQUIRE(c.start(0));
+  c.world.run_for(1min);
+  REQUIRE(c.all_see(2));
+  CHECK(c.id(0) == id);
+  CHECK_FALSE(warns(c, 0, "roster.json was damaged"));
+  CHECK(saved_roster(c, 1).store(parse_ulid(id).value())->epoch == 2);
+  CHECK(saved_roster(c, 1).counted().size() == 2);
+}
+
 TEST_CASE("damaged state: a cutoff in the future is neither loaded nor accepted", "[node]") {
   whole_nodes c(2);
   settle(c);

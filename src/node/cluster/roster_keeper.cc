@@ -92,9 +92,14 @@ env::awaitable<result<>> roster_keeper::open() {
   if (kept_.store(options_.own) != nullptr) {
     on_disk_.emplace(text.json);
     restored_ = self().starts > options_.starts;
-    opened_ = {self().epoch, self().revision};
-    const auto now = static_cast<std::uint64_t>(unix_ms(env_.clock.now()));
-    first_revision_ = std::max(self().revision + 1, now);
+    // An entry that was started anew after the roster was lost is older than the other stores' copy
+    // of it, but that does not mean that the directory was restored.
+    const bool is_placeholder = file_damaged_ && self().epoch == 1 && !self().admitted;
+    if (!is_placeholder) {
+      opened_ = {self().epoch, self().revision};
+      const auto now = static_cast<std::uint64_t>(unix_ms(env_.clock.now()));
+      first_revision_ = std::max(self().revision + 1, now);
+    }
   } else {
     cluster::store_entry e;
     e.id = options_.own;
