@@ -74,7 +74,8 @@ env::awaitable<void> known_senders::open(std::string directory) {
     }
   }
   if (is_valid || (!text && text.error().code == errc::not_found)) co_return;
-  env_.log.warn("cannot read the list of recent senders, so they count as new", {{"path", path}});
+  env_.log.warn("cannot read the list of recent senders, so they count as new",
+                {{"path", path}, {"err", text ? "the file is damaged" : text.error().what}});
 }
 
 env::awaitable<void> known_senders::save_if_due() {
