@@ -270,7 +270,13 @@ void bucket_judge::check_owner(std::size_t node, const sim::s3_request& request)
   // maintain the objects that they wrote under the other IDs.
   if (!own.empty()) ids_in_use_.insert(own);
   const auto is_its = [&key](const std::string& id) { return is_below(key, id); };
-  const bool allowed = unknown || std::ranges::any_of(ids_in_use_, is_its) || is_its(adopted_);
+  for (const std::string& id : ids_in_use_) {
+    if (request.method == "PUT" && key.ends_with("/lives/" + id)) former_ids_.insert(id);
+  }
+  // Adopting a cluster includes the objects that it had adopted.
+  const bool is_adopted =
+      is_its(adopted_) || (!adopted_.empty() && std::ranges::any_of(former_ids_, is_its));
+  const bool allowed = unknown || std::ranges::any_of(ids_in_use_, is_its) || is_adopted;
   if (allowed && !key.starts_with(neighbour_prefix)) return;
   wrong_("B11: " + text_of(node) + " of cluster " + own + " sends " + request.method + " " + key);
 }

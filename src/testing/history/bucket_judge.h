@@ -122,6 +122,7 @@ class bucket_judge {
   bool has_neighbour_ = false;
   std::string adopted_;
   std::set<std::string> ids_in_use_;  // The cluster's IDs since all disks were last destroyed.
+  std::set<std::string> former_ids_;  // IDs in use whose objects the cluster has adopted.
 };
 
 }  // namespace oklog::history

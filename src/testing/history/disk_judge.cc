@@ -516,6 +516,11 @@ bool disk_judge::too_old(const sent_line& l) {
                      [&](const auto& r) { return expired_somewhere(r.id); });
 }
 
+void disk_judge::note_moved_aside(std::size_t i) {
+  if (!cluster::has_store(nodes_.role(i))) return;
+  for (const auto& [id, copies] : refresh(i).copies) moved_aside_[i].insert(id);
+}
+
 // What lies on the disk now is all that there will be.
 void disk_judge::check_after_death(std::size_t i, bool power_lost) {
   if (!cluster::has_ingest(nodes_.role(i))) return;
@@ -527,6 +532,11 @@ void disk_judge::check_after_death(std::size_t i, bool power_lost) {
     const bool matters = may_vanish || book_.owed(n, world_.elapsed());
     if (l.ingester != i || l.lost || !matters || queued.contains(n)) continue;
     if (elsewhere(n, nodes_.size())) continue;
+    const auto has_line = [&l](const auto& moved) {
+      return std::ranges::any_of(l.records,
+                                 [&](const auto& r) { return moved.second.contains(r.id); });
+    };
+    if (std::ranges::any_of(moved_aside_, has_line)) continue;
     if (may_vanish) {
       book_.release(n);
     } else if (!too_old(l)) {

@@ -58,6 +58,9 @@ class disk_judge {
   // A machine has lost its power, or its process alone has died: that takes nothing from the page
   // cache.
   void check_after_death(std::size_t i, bool power_lost);
+  // An operator moves this store's files aside, and later copies them into a new directory.
+  void note_moved_aside(std::size_t i);
+  void note_copied_back(std::size_t i) { moved_aside_.erase(i); }
 
   // Returned are the lines that only this disk had: they are lost. REQUIRES: may_lose(i).
   bool may_lose(std::size_t i);
@@ -231,6 +234,7 @@ class disk_judge {
   // By segments of queues: lines of which they had the only copy, when a bit of it flipped.
   std::map<std::string, std::set<std::uint64_t>> rotten_;
   std::map<std::size_t, std::set<std::uint64_t>> lost_with_;  // by ingesters: with earlier disks
+  std::map<std::size_t, std::set<ulid>> moved_aside_;         // Record IDs, by node.
   std::set<ulid> left_for_bucket_;  // records that some store has deleted for that reason
   wall_time newest_clock_;
   std::set<std::size_t> upgraded_unadmitted_;  // These were upgraded before they held any data.

@@ -1,6 +1,7 @@
 #include "testing/history/managers.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "oklog/base/json.h"
 
@@ -208,13 +209,16 @@ env::awaitable<bool> managers::outdo(document::title of, document::version known
   co_return false;
 }
 
-// Writes new input text, because an agent rejects any version during which it crashed twice.
+// Writes new input text, because an agent rejects any version during which it crashed twice. One
+// version is for all agents, since those outside a partial rollout would keep the rejected text.
 env::awaitable<void> managers::finish() {
   for (const std::string& name : {steady_input, restless_input}) {
-    for (const bool for_all : {false, true}) {
-      const change how = [this, &name, for_all](input_document& d) {
+    unsigned last_percent = 100;
+    for (const bool is_last : {false, true}) {
+      const change how = [this, &name, &last_percent, is_last](input_document& d) {
         change_text(name, d);
-        if (for_all && name == steady_input) d.percent = 100;
+        if (is_last) d.percent = last_percent;
+        if (!is_last && name == restless_input) last_percent = std::exchange(d.percent, 100);
       };
       for (bool done = false; !done;) {
         done = co_await rewrite(name, how);

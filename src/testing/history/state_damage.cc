@@ -114,7 +114,10 @@ env::awaitable<void> state_damage::inflict(fault_event event) {
   if (name == "documents.json") co_await watch_documents(file);
   if (name == "roster.json") co_await watch_roster(file);
   if (name == "losses.json") co_await watch_loss_log(file);
-  if (name == "oklog.json") co_await replace_directories(file);
+  if (name == "oklog.json") {
+    co_await replace_directories(file);
+    parts_.disks.note_copied_back(node);
+  }
   busy_nodes_.erase(node);
   if (name == "starts") co_await forget_earlier_ids(file);
 }
@@ -275,6 +278,7 @@ env::awaitable<void> state_damage::replace_directories(damaged_file file) {
     if (is_excluded || !path.starts_with("/data/")) continue;
     old_files[path] = *nodes.host(node).stored().contents(path);
   }
+  parts_.disks.note_moved_aside(node);
   nodes.host(node).lose_disk();
   file.generation = replicas_.generation(node);
   nodes.start(node);
