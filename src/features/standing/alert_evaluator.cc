@@ -53,6 +53,14 @@ std::int64_t fired_ms(const alert_record& r) {
   return static_cast<std::int64_t>(r.fired / 2) * 1000;
 }
 
+// After a clock error, a firing alert is extended by a period of one millisecond, so that it ends
+// in the usual way. If it turns out to have ended already, that period must not fire a new alert.
+void forget_extension(alert_record& r, const alert_record& other) {
+  if (!r.fires() || other.fires() || other.turn < r.turn || r.held.empty()) return;
+  const time_range_ms last = r.held.last();
+  if (last.end - last.begin == 1) r.held.forget_after(last.begin - 1);
+}
+
 std::size_t bytes_of_samples(const alert_samples& samples) {
   std::size_t bytes = 0;
   for (const std::string& line : samples.lines) bytes += line.size();
@@ -88,7 +96,10 @@ void alert_evaluator::load_state(const alert_state& before) {
   for (const auto& [about, record] : before.alerts) {
     live_alert& a = alerts_[about];
     if (about.starts_with('=') && a.is.fires()) --values_firing_;
-    a.is.merge(record);
+    alert_record loaded = record;
+    forget_extension(a.is, loaded);
+    forget_extension(loaded, a.is);
+    a.is.merge(loaded);
     if (about.starts_with('=') && a.is.fires()) ++values_firing_;
   }
   for (const auto& [value, when] : before.seen) {

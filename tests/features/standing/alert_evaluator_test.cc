@@ -571,6 +571,24 @@ TEST_CASE("alert: a line with a timestamp far in the future is counted when it a
   CHECK(p.judge().firing().empty());
 }
 
+TEST_CASE("alert: after a clock jump, an alert that another node resolved does not fire again",
+          "[standing]") {
+  told_people p(rule_of(R"("more_than":0)"));
+  p.now_ += day;
+  p.come(day);
+  p.set_clock(-day);
+  alert_state other;
+  alert_record& resolved = other.alerts["="] = p.judge().record("=");
+  ++resolved.turn;
+  resolved.resolved = start - 1000;
+  resolved.held = {};
+  p.judge().load_state(other);
+  p.pass_to(60'000);
+  CHECK(p.news == news_list{"a+ = 86400000", "b+ = 86400000", "a- = 86400000", "b- = 86400000"});
+  p.come(60'000);
+  CHECK(p.news.back() == "b+ = 60000");
+}
+
 TEST_CASE("alert: a clock jump does not fire an absence alert, but a real absence afterwards does",
           "[standing]") {
   const std::int64_t step = GENERATE(-7'200'000, 7'200'000);
