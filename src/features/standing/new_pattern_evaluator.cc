@@ -57,6 +57,22 @@ std::vector<found_pattern> patterns_of(const std::vector<const seen_pattern*>& f
   return patterns;
 }
 
+// Returns true if a message that was based on a partial result evidently left out this pattern. A
+// list that is truncated or has a family of patterns may stand for more patterns than it names.
+bool leaves_out(const alert_record& message, const seen_pattern& pattern,
+                const seen_pattern_set& memory) {
+  if (message.missing.empty() || message.count != message.lines.size()) return false;
+  const auto listed_text = [](const seen_pattern& one) {
+    return excerpt(shown_shape_with_level(one.text), reported_shape_bytes_max);
+  };
+  if (std::ranges::count(message.lines, listed_text(pattern)) > 0) return false;
+  return std::ranges::all_of(message.lines, [&](const std::string& text) {
+    return std::ranges::any_of(memory.seen, [&](const auto& one) {
+      return one.second.found != 0 && listed_text(one.second) == text;
+    });
+  });
+}
+
 // Returns a copy of `memory` with its timestamps but without its patterns.
 seen_pattern_set times_of(const seen_pattern_set& memory) {
   return {memory.learns_to, memory.first_line, memory.read_to, memory.reported, {}};
@@ -271,10 +287,13 @@ void new_pattern_evaluator::requeue_omitted(std::int64_t now) {
              std::ranges::all_of(message.told, is_told);
     };
     if (!is_recent && std::ranges::none_of(messages_, delayed_it)) continue;
-    const auto covers_it = [at = shape.new_at](const auto& message) {
-      return std::ranges::any_of(message.second.held.all(), [at](const time_range_ms& linked) {
-        return linked.begin + linked_margin_ms <= at && at <= linked.end - linked_margin_ms;
-      });
+    const seen_pattern& pattern = shape;
+    const auto spans_it = [at = shape.new_at](const time_range_ms& linked) {
+      return linked.begin + linked_margin_ms <= at && at <= linked.end - linked_margin_ms;
+    };
+    const auto covers_it = [&](const auto& message) {
+      return std::ranges::any_of(message.second.held.all(), spans_it) &&
+             !leaves_out(message.second, pattern, memory_);
     };
     if (std::ranges::any_of(messages_, covers_it)) continue;
     shape.found = std::max(now, memory_.reported + 1);

@@ -64,6 +64,35 @@ struct shape_rig {
 
 }  // namespace
 
+TEST_CASE("new shapes: a pattern that the other side of a split left out is reported (A1)") {
+  shape_rig near;
+  near.see("disk is full");
+  REQUIRE(near.after(1) == shape_list{"disk is full"});
+  near.now += 5000;
+  near.see("no route");
+  REQUIRE(near.after(1).empty());
+  near.save();
+
+  // The other side reports patterns from before and after the one that is waiting.
+  const bool sees_it_too = GENERATE(false, true);
+  shape_rig far;
+  far.evaluator->set_gaps({"a node is down"});
+  far.now += 2000;
+  far.see("out of memory");
+  far.now += 3001;
+  if (sees_it_too) far.see("no route");
+  far.now += 3000;
+  far.see("certificate has expired");
+  REQUIRE(far.after(1).size() == (sees_it_too ? 3 : 2));
+  far.save();
+  far.journal.push_back(near.journal.front());
+  far.restart();
+  CHECK(far.after(2 * minute_ms) == (sees_it_too ? shape_list{} : shape_list{"no route"}));
+  far.save();
+  far.restart();
+  CHECK(far.after(2 * minute_ms).empty());
+}
+
 TEST_CASE("new shapes: a pattern that was waiting when a long outage began is reported (A1)") {
   shape_rig failed;
   failed.see("disk is full");
