@@ -342,7 +342,7 @@ TEST_CASE("alert: a condition that was waiting for -for is reported after a free
   evaluator.add({ulid::make(written, 1, 1), "", "panic"}, written);
   evaluator.pass_time(written + 1000, written, {});
   REQUIRE(evaluator.take_unfired().empty());
-  evaluator.pass_time(written + 13 * 3'600'000, written, {});
+  evaluator.pass_time(written + std::int64_t{13} * 3'600'000, written, {});
   CHECK(evaluator.firing().empty());
   const time_range_set unfired = evaluator.take_unfired();
   REQUIRE(unfired.all().size() == 1);
