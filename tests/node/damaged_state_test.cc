@@ -71,12 +71,17 @@ TEST_CASE("damaged state: a store that restarts before its roster is replaced ke
           "[node]") {
   whole_nodes c(2);
   settle(c);
-  c.world.run_for(10min);
+  // After a restart, the revision of a store's entry is far above that of a new entry.
+  REQUIRE(c.stop(0) == 0);
+  REQUIRE(c.start(0));
+  REQUIRE(c.send(0, "tea\n"));
+  c.world.run_for(1min);
   const std::string id = c.id(0);
   for (const std::size_t node : {1U, 0U}) REQUIRE(c.stop(node) == 0);
   REQUIRE(c.host(0).disk().remove(roster_path));
   REQUIRE(c.start(0));
   c.world.run_for(2s);
+  REQUIRE(warns(c, 0, "roster.json was damaged"));
   REQUIRE(c.stop(0) == 0);
   REQUIRE(c.start(1));
   REQUIRE(c.start(0));

@@ -94,7 +94,7 @@ env::awaitable<result<>> roster_keeper::open() {
     restored_ = self().starts > options_.starts;
     // An entry that was started anew after the roster was lost is older than the other stores' copy
     // of it, but that does not mean that the directory was restored.
-    const bool is_placeholder = file_damaged_ && self().epoch == 1 && !self().admitted;
+    const bool is_placeholder = file_damaged_ && self().epoch == 1;
     if (!is_placeholder) {
       opened_ = {self().epoch, self().revision};
       const auto now = static_cast<std::uint64_t>(unix_ms(env_.clock.now()));
