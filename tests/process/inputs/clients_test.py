@@ -87,7 +87,7 @@ class Clients(oklog.Case):
         self.ops = self.make_token(access, "ops", "-may", "admin")
         with open(access, encoding="ascii") as f:
             lines = f.read()
-        self.private_file("access", lines.replace("2099", "2020"))
+        self.private_file("access", lines.replace("until=2099", "until=2020"))
         self.wrong = self.make_token(self.private_file("elsewhere", "everyone admin * open\n"), "ann", "-may", "admin")
         self.n = self.node("-access", access, "-proxy", PROXY + "/32", "-tls.ca", self.ca, "-tls.cert",
                            self.certs + "/localhost.crt", "-tls.key", self.certs + "/localhost.key").start()
@@ -98,7 +98,9 @@ class Clients(oklog.Case):
         return "localhost:" + address.rsplit(":", 1)[1]
 
     def stored(self, *flags: str) -> bytes:
-        return bytes(self.n.query(*flags, env={"HOME": self.where, "OKLOG_TOKEN": self.ops}).stdout)
+        done = self.n.query(*flags, env={"HOME": self.where, "OKLOG_TOKEN": self.ops})
+        self.assertNotEqual(done.returncode, 2, done.stderr)
+        return bytes(done.stdout)
 
     def curl(self, url: str, *flags: str) -> int:
         """Sends a request with curl, and returns the HTTP status."""
