@@ -1,6 +1,7 @@
 #include "features/standing/new_pattern_evaluator.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "oklog/base/hash.h"
@@ -57,20 +58,28 @@ std::vector<found_pattern> patterns_of(const std::vector<const seen_pattern*>& f
   return patterns;
 }
 
-// Returns true if a message that was based on a partial result evidently left out this pattern. A
-// list that is truncated or has a family of patterns may stand for more patterns than it names.
-bool leaves_out(const alert_record& message, const seen_pattern& pattern,
-                const seen_pattern_set& memory) {
-  if (message.missing.empty() || message.count != message.lines.size()) return false;
-  const auto listed_text = [](const seen_pattern& one) {
-    return excerpt(shown_shape_with_level(one.text), reported_shape_bytes_max);
-  };
-  if (std::ranges::count(message.lines, listed_text(pattern)) > 0) return false;
-  return std::ranges::all_of(message.lines, [&](const std::string& text) {
-    return std::ranges::any_of(memory.seen, [&](const auto& one) {
-      return one.second.found != 0 && listed_text(one.second) == text;
-    });
-  });
+std::string listed_text(const seen_pattern& pattern) {
+  return excerpt(shown_shape_with_level(pattern.text), reported_shape_bytes_max);
+}
+
+// Returns the keys of the messages that were based on a partial result and name each of their
+// patterns. A list that is truncated or has a family of patterns may stand for further patterns.
+std::set<alert_key> exact_partial_messages(
+    const std::map<alert_key, alert_record, std::less<>>& messages,
+    const seen_pattern_set& memory) {
+  std::set<alert_key> keys;
+  std::set<std::string> known_texts;
+  for (const auto& [key, message] : messages) {
+    if (message.missing.empty() || message.count != message.lines.size()) continue;
+    if (known_texts.empty()) {
+      for (const auto& [id, pattern] : memory.seen) {
+        if (pattern.found != 0) known_texts.insert(listed_text(pattern));
+      }
+    }
+    const auto is_known = [&](const std::string& text) { return known_texts.contains(text); };
+    if (std::ranges::all_of(message.lines, is_known)) keys.insert(key);
+  }
+  return keys;
 }
 
 // Returns a copy of `memory` with its timestamps but without its patterns.
@@ -276,6 +285,7 @@ void new_pattern_evaluator::sweep() {
 // The message that listed an old pattern may have been forgotten. That cannot be so if the pattern
 // had to wait because of an earlier message which is still known, as after a long outage.
 void new_pattern_evaluator::requeue_omitted(std::int64_t now) {
+  const std::set<alert_key> exact_messages = exact_partial_messages(messages_, memory_);
   for (auto& [id, shape] : memory_.seen) {
     const bool is_recent = shape.found + as_ms(shape_message_fires_for) > now;
     if (shape.found > memory_.reported || shape.text.empty()) continue;
@@ -292,8 +302,9 @@ void new_pattern_evaluator::requeue_omitted(std::int64_t now) {
       return linked.begin + linked_margin_ms <= at && at <= linked.end - linked_margin_ms;
     };
     const auto covers_it = [&](const auto& message) {
-      return std::ranges::any_of(message.second.held.all(), spans_it) &&
-             !leaves_out(message.second, pattern, memory_);
+      if (std::ranges::none_of(message.second.held.all(), spans_it)) return false;
+      return !exact_messages.contains(message.first) ||
+             std::ranges::count(message.second.lines, listed_text(pattern)) > 0;
     };
     if (std::ranges::any_of(messages_, covers_it)) continue;
     shape.found = std::max(now, memory_.reported + 1);
