@@ -193,6 +193,7 @@ env::awaitable<result<rule_progress::unseen_count>> rule_progress::count_unseen(
   const std::uint64_t total = counted.lines[""];
   const std::uint64_t seen = std::min<std::uint64_t>(total, listed.size());
   unseen_count unseen{total - seen, counted.covered.may_lack_lines()};
+  if (counted.covered.since) unseen.expired_before_ms = unix_ms(*counted.covered.since);
   if (seen == 0 || std::cmp_equal(listed.rbegin()->ms(), lines.end)) co_return unseen;
   // Listed matches may have expired or been erased since, and must not cancel out later ones.
   const auto newest = static_cast<std::int64_t>(listed.rbegin()->ms());
@@ -229,7 +230,11 @@ env::awaitable<result<>> rule_progress::check(const feed_setup& with, range inte
   if (unseen.lines == 0 && unseen.is_partial) {
     co_return fail(errc::unavailable, "the count is partial");
   }
-  if (unseen.lines == 0) co_return result<>{};
+  if (unseen.lines == 0) {
+    const range expired{skipped.begin, std::min(skipped.end, unseen.expired_before_ms)};
+    if (expired.begin < expired.end) report(expired, 0);
+    co_return result<>{};
+  }
   unseen_count in_skipped = unseen;
   if (searched != skipped) {
     CO_TRY_LET(in_skipped, co_await count_unseen(with, skipped));

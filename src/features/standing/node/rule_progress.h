@@ -58,6 +58,7 @@ class rule_progress {
   struct unseen_count {
     std::uint64_t lines = 0;
     bool is_partial = false;
+    std::int64_t expired_before_ms = 0;  // Earlier lines could not be counted.
   };
 
   std::int64_t now() const { return unix_ms(env_.clock.now()); }

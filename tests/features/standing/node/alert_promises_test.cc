@@ -201,6 +201,21 @@ TEST_CASE("A1: a rule that learns its patterns again reports the whole interrupt
   CHECK(status.missed->to >= restarted - 5s);
 }
 
+TEST_CASE("A1: the part of an interruption whose lines have expired is reported", "[node]") {
+  alerting_cluster c;
+  c.restart_with_retention(1h);
+  c.put_alert();
+  c.world.run_for(1min);
+  const wall_time stopped = c.client_env().clock.now();
+  c.stay_down(4h);
+  c.world.run_for(1min);
+  const api::standing_status status = c.rule_status();
+  REQUIRE(status.missed);
+  CHECK(status.missed->from <= stopped);
+  CHECK(status.missed->to >= stopped + 2h);
+  CHECK(status.missed->to <= stopped + 3h + 1min);
+}
+
 TEST_CASE("A1: a condition that was waiting for -for is reported after a long outage", "[node]") {
   alerting_cluster c;
   c.put_alert({{"over", "5m"}, {"for", "2m"}});
