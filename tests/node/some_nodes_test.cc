@@ -23,6 +23,10 @@ awaitable<bool> open_parts(some_nodes::part& p) {
   co_return true;
 }
 
+// Unlike a real node, some tests add routes while requests are in progress. Those requests point
+// into the router's vector, so it must never be reallocated.
+constexpr std::size_t routes_max = 256;
+
 awaitable<bool> sending(env::environment from, env::endpoint to, std::string bytes) {
   auto s = co_await from.net.connect(to);
   if (!s) co_return false;
@@ -41,7 +45,9 @@ some_nodes::part::part(env::environment e)
       disk(e, disk_reserve, registry),
       members(e.loop),
       tasks(e.loop),
-      keeping(e.loop) {}
+      keeping(e.loop) {
+  routes.routes().reserve(routes_max);
+}
 
 some_nodes::some_nodes(std::size_t count, std::uint64_t seed)
     : some_nodes(std::vector<cluster::role>(count, cluster::role::ingeststore), seed) {}
@@ -128,6 +134,7 @@ some_nodes::~some_nodes() {
   stop_rosters();
   for (const auto& p : parts_) {
     CHECK(world.run_until([&] { return p->tasks.size() == 0; }, world_patience));
+    CHECK(p->routes.routes().size() <= routes_max);
   }
   parts_.clear();
 }
