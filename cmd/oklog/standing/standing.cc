@@ -64,9 +64,11 @@ std::string question_shown(const standing::transfer_rule& rule) {
   return printable(decoded ? *decoded : question);
 }
 
+// Nodes also report a lag of zero if an output is not reading lines, such as while it is paused.
 std::string behind_text(const api::standing_status& s) {
   const auto whole = std::chrono::floor<std::chrono::seconds>(s.behind).count();
-  return whole < 2 ? "up to date" : age_text(whole) + " behind";
+  if (whole >= 2) return age_text(whole) + " behind";
+  return s.state == "running" ? "up to date" : "lag unknown";
 }
 
 env::awaitable<int> add_transfer(http::client by, std::string node, std::string name,

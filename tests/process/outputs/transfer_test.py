@@ -176,6 +176,8 @@ class Standing(oklog.Case):
         self.standing("pause", "errors")
         oklog.until(lambda: "paused" in self.standing("list"), "the pause")
         self.n.forward(numbered("ERROR", 50, 100))
+        self.assertRegex(self.standing("list"), r"errors +paused +lag unknown ")
+        self.assertIn("/s, lag unknown\n", self.standing("show", "errors"))
         self.n.stop()
         self.n.start()
         self.standing("resume", "errors")

@@ -77,6 +77,12 @@ test("standing: firing alerts are listed first, and malformed responses are igno
   for (const j of [undefined, null, 7, [], { standing: "x" }]) assert.deepEqual(readStanding(j), { all: [], missing: [] });
 });
 
+test("standing: a lag of zero is shown only while an output is running", () => {
+  const lag = (state: string, behind_s: number) => readStanding({ standing: [{ kind: "transfer", name: "x", state, behind_s }] }).all[0]!.behindS;
+  assert.deepEqual([lag("running", 0), lag("retrying", 90)], [0, 90]);
+  for (const state of ["paused", "waiting", "retrying"]) assert.equal(lag(state, 0), undefined);
+});
+
 test("standing: an alert's mute and pause settings are parsed, and editing the alert preserves its mutes and reminders", () => {
   const until = "2026-11-21T03:00:00Z";
   const mutes = [{ only: "web1", who: "ann", until }];
