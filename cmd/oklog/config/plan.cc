@@ -207,9 +207,9 @@ class config_planner {
     const std::string grouping =
         co_await warning_about_grouping(cluster_.by, cluster_.node, question, fields);
     if (!grouping.empty()) (void)say("config", change.title() + ": " + grouping, exit_done);
-    if (question.empty()) co_return;
+    if (question.empty() && calc.function.empty()) co_return;
     const std::string warning =
-        co_await warning_from_lines(cluster_.by, cluster_.node, question, counted);
+        co_await warning_from_lines(cluster_.by, cluster_.node, question, calc.function);
     if (!warning.empty()) (void)say("config", change.title() + ": " + warning, exit_done);
   }
 

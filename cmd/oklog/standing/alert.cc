@@ -401,7 +401,7 @@ env::awaitable<int> add_alert(http::client by, std::string node, std::string nam
   for (const query_warning& w : query_warnings(api::parameters_of_rule(written->is.text))) {
     if (w.code.starts_with("earlier_")) (void)say_alert("warning: " + w.text, exit_done);
   }
-  const std::string warning = co_await warning_from_lines(by, node, saved, rule.calc.condition());
+  const std::string warning = co_await warning_from_lines(by, node, saved, rule.calc.function);
   if (!warning.empty()) (void)say_alert(warning, exit_done);
   const bool muted = !list_in(parse_json(written->is.text), "mutes").empty();
   if (muted) (void)say_alert(still_muted(name), exit_done);

@@ -10,6 +10,7 @@
 #include "oklog/base/shell_word.h"
 #include "oklog/base/text.h"
 #include "oklog/env/task_group.h"
+#include "oklog/query/calculation.h"
 #include "oklog/query/no_match.h"
 #include "oklog/query/terminal.h"
 
@@ -53,6 +54,23 @@ env::awaitable<std::string> warning_if_unmatched(http::client by, std::string no
   std::string text = "warning: " + subject + " matches no line of the last hour; " + why.sentence();
   if (why.reasons.back().code == "any_case") co_return text + ". Add -i, or `i: true` in YAML";
   co_return text + ". There are matches for -search " + shell_word(printable(why.search));
+}
+
+// `subject` is the flag and value that require the `fields`.
+env::awaitable<std::string> warning_if_fields_missing(http::client client, std::string node,
+                                                      std::string question, std::string fields,
+                                                      std::string subject) {
+  const std::string url =
+      node + "/store/why?older=1&by=" + http::percent_encode(fields) + "&" + question;
+  auto asking = api::call(client, api::get_request(url));
+  const auto body = co_await env::with_timeout(client.environment().loop, api::why_patience,
+                                               "a hint", std::move(asking));
+  const no_match_answer hint = body ? read_no_match(*body) : no_match_answer();
+  // An older node ignores `by`, and may report a mistake in the query instead.
+  if (hint.reasons.empty() || !hint.search.empty()) co_return "";
+  if (const std::string& code = hint.reasons[0].code; code != "no_group" && code != "no_field_seen")
+    co_return "";
+  co_return "warning: the alert may not work with " + subject + ": " + hint.sentence();
 }
 
 }  // namespace
@@ -112,30 +130,28 @@ result<std::string> name_of_question(const standing_flags& s) {
 }
 
 env::awaitable<std::string> warning_from_lines(http::client by, std::string node,
-                                               std::string question, std::string calc_condition) {
+                                               std::string question, std::string calc_text) {
   std::string subject = "this query";
   std::string warning = co_await warning_if_unmatched(by, node, question, subject);
-  if (!warning.empty() || calc_condition.empty()) co_return warning;
-  question += "&where=" + http::percent_encode(calc_condition);
-  subject = "the condition " + shell_word(excerpt(calc_condition));
-  co_return co_await warning_if_unmatched(by, node, question, subject);
+  if (!warning.empty() || calc_text.empty()) co_return warning;
+  const auto calc = calculation::parse(calc_text);
+  if (!calc || calc->fields().empty()) co_return "";
+  const calc_field& field = calc->fields().front();
+  if (!field.condition.empty()) {
+    const std::string narrowed = question + "&where=" + http::percent_encode(field.condition);
+    subject = "the condition " + shell_word(excerpt(field.condition));
+    warning = co_await warning_if_unmatched(by, node, narrowed, subject);
+    if (!warning.empty()) co_return warning;
+  }
+  subject = "-calc " + shell_word(excerpt(calc_text));
+  co_return co_await warning_if_fields_missing(by, node, question, field.name, subject);
 }
 
 env::awaitable<std::string> warning_about_grouping(http::client client, std::string node,
                                                    std::string question, std::string fields) {
   if (fields.empty()) co_return "";
-  const std::string url =
-      node + "/store/why?older=1&by=" + http::percent_encode(fields) + "&" + question;
-  auto asking = api::call(client, api::get_request(url));
-  const auto body = co_await env::with_timeout(client.environment().loop, api::why_patience,
-                                               "a hint", std::move(asking));
-  const no_match_answer hint = body ? read_no_match(*body) : no_match_answer();
-  // An older node ignores `by`, and may report a mistake in the query instead.
-  if (hint.reasons.empty() || !hint.search.empty()) co_return "";
-  if (const std::string& code = hint.reasons[0].code; code != "no_group" && code != "no_field_seen")
-    co_return "";
-  co_return "warning: the alert may not work with -by " + shell_word(printable(fields)) + ": " +
-      hint.sentence();
+  const std::string subject = "-by " + shell_word(printable(fields));
+  co_return co_await warning_if_fields_missing(client, node, question, fields, subject);
 }
 
 env::awaitable<result<>> require_log_formats(http::client by, std::string node) {

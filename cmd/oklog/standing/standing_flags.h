@@ -40,9 +40,10 @@ output::settings read_settings(const std::vector<std::string>& set);
 
 // Returns a warning if a stored query matches no line of the last hour, but would match one without
 // a mistake such as a misspelled field. Returns "" otherwise, or if the node does not respond soon.
-// The condition of an alert's percent() or count() is checked in the same way, unless it is empty.
+// If `calc_text` holds an alert's -calc, its condition is checked in the same way, and its field as
+// in warning_about_grouping().
 env::awaitable<std::string> warning_from_lines(http::client by, std::string node,
-                                               std::string question, std::string calc_condition);
+                                               std::string question, std::string calc_text);
 
 // Returns a warning if the query matches recent lines, but none of them has one of the `fields` of
 // an alert's -by. Returns "" otherwise, or if the node does not respond soon.

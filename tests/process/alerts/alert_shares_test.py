@@ -44,7 +44,7 @@ class SharesAndHours(AlertCase):
             with self.subTest(flags):
                 self.assertIn(advice, self.alert(node, "add", "errors", *flags.split(), code=2)[1])
 
-    def test_a_condition_that_would_match_without_a_mistake_gets_a_warning(self) -> None:
+    def test_a_mistake_in_the_condition_or_field_of_a_calculation_gets_a_warning(self) -> None:
         node = self.node(*oklog.QUICK).start()
         node.forward(b"app=shop status=503 duration=900ms\n" + b"app=shop status=200 duration=20ms\n" * 9)
 
@@ -57,13 +57,22 @@ class SharesAndHours(AlertCase):
             return [line for line in (added + planned.stderr.decode()).splitlines() if "warning" in line]
 
         for calc, correction in (("percent(duration>500)", "duration>500ms"), ("percent(stauts>=500)", "status>=500"),
-                                 ("count(stauts>=500)", "status>=500"), ("percent(status=>500)", "use >=")):
+                                 ("count(stauts>=500)", "status>=500"), ("percent(status=>500)", "use >="),
+                                 ("percent(stauts=404)", "exists: status"), ("p95(duraton)", "exists: duration"),
+                                 ("count(distinct user)", "has a value for the field user")):
             with self.subTest(calc):
                 self.assertEqual([correction in line for line in warnings(calc)], [True, True])
         self.assertEqual(["this query" in line for line in warnings("percent(status>=500)", "shpo")], [True, True])
-        for calc in ("percent(status>=500)", "percent(duration>5s)", "percent(status=500)", "p95(status)"):
+        for calc in ("percent(status>=500)", "percent(duration>5s)", "percent(status=500)", "p95(status)", "count",
+                     "count(distinct topic)"):
             with self.subTest(calc):
                 self.assertEqual(warnings(calc), [])
+        extracted = ("-extract", r"duration=(?P<ms>\d+)", "-calc", "p95(ms)", "-above", "800")
+        self.assertNotIn("warning", self.alert(node, "add", "c", *extracted)[1])
+        self.assertNotIn("warning", self.alert(node, "add", "d", "-q", "rare", "-calc", "max(took)", "-above", "1")[1])
+        without_query = json.dumps({"alerts": [{"name": "e", "calc": "p95(duraton)", "above": "5"}]}).encode()
+        planned = oklog.run("config", "apply", "-", "-dry-run", "-store", node.api, stdin=without_query)
+        self.assertIn(b"exists: duration", planned.stderr)
 
     def test_the_list_marks_a_quiet_rule_whose_field_is_missing(self) -> None:
         node = self.node(*oklog.QUICK).start()
