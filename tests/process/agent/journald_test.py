@@ -397,8 +397,10 @@ class JournalTest(oklog.Case):
         os.chmod(self.path("system"), 0)
         # Root can read any file unless it drops these capabilities.
         modest = ["setpriv", "--bounding-set=-dac_override,-dac_read_search"] if os.geteuid() == 0 else []
-        _, api = self.forwarder(through=modest)
+        agent, api = self.forwarder(through=modest)
         oklog.until(lambda: b"systemd-journal" in oklog.run("status", "-agent", api).stdout, "the group's name")
+        agent.terminate()  # This flushes its log.
+        agent.wait(oklog.PATIENCE)
         self.assertIn("Permission denied", self.log())
 
     def test_invalid_flags_are_rejected_with_a_reason(self):

@@ -220,16 +220,18 @@ class KafkaTest(KafkaCase):
     def test_the_status_reports_an_error_while_the_broker_is_down(self):
         self.broker.make_topic("orders")
         self.broker.kcat("orders", [b"one"])
-        _, api = self.forwarder("-kafka.topic=orders")
+        agent, api = self.forwarder("-kafka.topic=orders")
         self.wait_for_records(1)
         self.broker.down()
         oklog.until(lambda: "error" in self.inputs(api)[0], "an error in the status")
-        self.assertIn("cannot read from Kafka", self.log())
-        self.assertRegex(self.log(), 'level=warning msg="librdkafka reported a warning" .*Connection refused')
         self.broker.up()
         self.broker.kcat("orders", [b"two"])
         self.wait_for_records(2)
         oklog.until(lambda: "error" not in self.inputs(api)[0], "a status without it")
+        agent.terminate()  # A background thread writes the log, so it is complete only after the agent exits.
+        agent.wait(oklog.PATIENCE)
+        self.assertIn("cannot read from Kafka", self.log())
+        self.assertRegex(self.log(), 'level=warning msg="librdkafka reported a warning" .*Connection refused')
 
     def test_the_error_for_an_invalid_topic_pattern_names_the_pattern(self):
         self.forwarder("-kafka.topic=^web-(.*")

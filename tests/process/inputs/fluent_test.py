@@ -130,6 +130,7 @@ class Messages(FluentCase):
         for count, message in enumerate((docker("tea"), docker("tea" * 10_000), b'["go",1,{}]'), 1):
             self.send(message)
             oklog.until(lambda: re.search(rf" {count} \(last .*this port's shared key", self.status()), "the advice")
+        self.n.stop()  # This flushes its log.
         self.assertIn("-ingest.fluent-key", self.n.log())
 
     def status(self) -> str:
