@@ -69,12 +69,6 @@ export function readStanding(answer: unknown): AllStanding {
   return { all: list(answer, "standing").flatMap(readOne), missing: texts(answer, "missing"), ...support, ...controls };
 }
 
-// Nodes also report a lag of zero if an output is not reading lines, such as while it is paused.
-function readLag(j: unknown): number | undefined {
-  const seconds = count(j, "behind_s");
-  return seconds === 0 && text(j, "state") !== "running" ? undefined : seconds;
-}
-
 function readOne(j: unknown): Standing[] {
   const [kind, name] = [text(j, "kind"), text(j, "name")];
   if ((kind !== "alert" && kind !== "transfer") || name === "") return [];
@@ -83,7 +77,7 @@ function readOne(j: unknown): Standing[] {
   const latePeriod = readPeriod(late);
   const standing: Standing = {
     kind, name, version: text(j, "version"), state: text(j, "state"), node: text(j, "node"), to: text(j, "to"),
-    behindS: readLag(j), given: n("given"), rate: n("given_a_second"),
+    behindS: count(j, "behind_s"), given: n("given"), rate: n("given_a_second"),
     refused: n("refused"), refusedIn: text(j, "refused_in"),
     error: text(j, "error"), errorS: count(j, "error_s"), alerts: list(j, "alerts").map(readFired),
     shapesKnown: count(j, "shapes_known"), begins: text(j, "begins") ? time(j, "begins") : undefined,

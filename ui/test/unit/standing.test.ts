@@ -7,6 +7,7 @@ import { emptySearch } from "../../src/search/search.ts";
 import { durationMs, judge, judgeCalculated, ruleOf, spansFor, type Rule } from "../../src/standing/rule.ts";
 import { documentOf, typedOf } from "../../src/standing/typed.ts";
 import { differingKeys } from "../../src/view/agents/differences.tsx";
+import { knownLagS } from "../../src/view/standing/state.ts";
 
 const minute = 60_000;
 const rule = (more: Partial<Rule>): Rule => ({ overMs: 5 * minute, forMs: 0, ...more });
@@ -78,7 +79,8 @@ test("standing: firing alerts are listed first, and malformed responses are igno
 });
 
 test("standing: a lag of zero is shown only while an output is running", () => {
-  const lag = (state: string, behind_s: number) => readStanding({ standing: [{ kind: "transfer", name: "x", state, behind_s }] }).all[0]!.behindS;
+  const lag = (state: string, behind_s: number) =>
+    knownLagS(readStanding({ standing: [{ kind: "transfer", name: "x", state, behind_s }] }).all[0]!);
   assert.deepEqual([lag("running", 0), lag("retrying", 90)], [0, 90]);
   for (const state of ["paused", "waiting", "retrying"]) assert.equal(lag(state, 0), undefined);
 });

@@ -20,7 +20,7 @@ import { Holds, LastError } from "./list.tsx";
 import { NewPatterns } from "./new_patterns.tsx";
 import { Interruption, Problems } from "./problems.tsx";
 import { ruleText } from "./rule_text.ts";
-import { levelOf, stateText } from "./state.ts";
+import { knownLagS, levelOf, stateText } from "./state.ts";
 
 interface StandingDetailsProps {
   kind: Kind;
@@ -68,9 +68,10 @@ export function StandingDetails({ kind, name, by }: StandingDetailsProps): JSX.E
 const isFiring = (s: Standing) => s.state === "running" && unresolved(s).some((fired) => fired.state === "firing");
 
 function StandingFacts(s: Standing): JSX.Element {
+  const lagS = knownLagS(s);
   const facts = joined(
     t(stateText(isFiring(s) ? { state: "firing" } : s)),
-    s.kind === "transfer" && s.behindS !== undefined && t("{time} behind", { time: lasting(s.behindS) }),
+    s.kind === "transfer" && lagS !== undefined && t("{time} behind", { time: lasting(lagS) }),
     s.kind === "transfer" && t("{n} lines/s", { n: rounded(s.rate) }),
     s.refused > 0 && t("{n} rejected", { n: rounded(s.refused) }),
     s.node && t("on node {name}", { name: nodeName(s.node) }),

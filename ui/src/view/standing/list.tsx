@@ -13,7 +13,7 @@ import { lasting, rounded, roundedLines } from "../../words/quantities.ts";
 import { andMore, joined, t } from "../../words/words.ts";
 import { Button, Cell, Table, withCode } from "../controls.tsx";
 import { newPatterns } from "./firing.tsx";
-import { levelOf, levelOfFired, stateText } from "./state.ts";
+import { knownLagS, levelOf, levelOfFired, stateText } from "./state.ts";
 
 const shownMax = 50;
 
@@ -104,6 +104,7 @@ function AlertRow({ rule, fired }: { rule: Standing; fired?: Fired }): JSX.Eleme
 }
 
 function TransferRow(s: Standing): JSX.Element {
+  const lagS = knownLagS(s);
   return (
     <tr role="row">
       <NameCell of={s} level={levelOf(s)}>
@@ -113,7 +114,7 @@ function TransferRow(s: Standing): JSX.Element {
         {s.error && <LastError {...s} />}
       </NameCell>
       <Cell name={t("Lag")}>
-        {s.behindS === undefined ? "–" : lasting(s.behindS)}
+        {lagS === undefined ? "–" : lasting(lagS)}
         {s.state !== "running" && <small>{t(stateText(s))}</small>}
       </Cell>
       <Cell name={t("Sent")}>

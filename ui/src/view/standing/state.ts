@@ -20,6 +20,11 @@ export function stateText({ state }: { state: string }): string {
   return states[state] ?? state;
 }
 
+// Nodes also report a lag of zero if an output is not reading lines, such as while it is paused.
+export function knownLagS(s: Standing): number | undefined {
+  return s.behindS === 0 && s.state !== "running" ? undefined : s.behindS;
+}
+
 export function levelOf(s: Standing): Level | "" {
   if (s.state === "paused") return "";
   if (unresolved(s).length > 0 || ["retrying", "undelivered", "waiting"].includes(s.state)) return "warning";
